@@ -1,4 +1,5 @@
-// The debug pages: the last observation of a cluster as a dump, and an explanation of it. They listen on loopback: use a port-forward.
+// The debug pages: the last observation of a cluster as a dump, and an explanation of it. They listen on loopback: use
+// a port-forward.
 import type { ClusterController } from './controllers/cluster/controller.ts';
 import type { HTTPPage, HTTPRoutes } from './process/http.ts';
 import { dumpOf, type Dump } from './explain/dump.ts';
@@ -8,8 +9,8 @@ import { explain } from './explain/explain.ts';
 type ObservationSource = Pick<ClusterController, 'observed' | 'visit'>;
 
 /**
- * The handlers of /observed and /explain. `clusters`: undefined while the replica waits for CRDs. `lease`: `namespace/name` of the Lease that lists the
- * replicas.
+ * The handlers of /observed and /explain. `clusters`: undefined while the replica waits for CRDs. `lease`:
+ * `namespace/name` of the Lease that lists the replicas.
  */
 export function debugPages(clusters: () => ObservationSource | undefined, lease: string): HTTPRoutes {
   const page =
@@ -34,7 +35,10 @@ This replica does not work on the cluster, and has observed it just now. So the 
 \`kubectl etcdc explain\` asks the replica that works on it.
 `;
 
-/** The 404 response of the operator's debug pages when the request names no cluster, or one that this replica has not observed. */
+/**
+ * The 404 response of the operator's debug pages when the request names no cluster, or one that this replica has not
+ * observed.
+ */
 function clusterNotFoundPage(key: string, lease: string): HTTPPage {
   const what =
     key === '' ? 'Name a cluster: ?cluster=NAMESPACE/NAME.' : `This replica has not observed a cluster ${key}.`;

@@ -92,7 +92,9 @@ export class StoreError extends Error {
   }
 }
 
-/** Whether the API server rejected the object: because of a policy, a quota, a missing permission, or an invalid field. */
+/**
+ * Whether the API server rejected the object: because of a policy, a quota, a missing permission, or an invalid field.
+ */
 export const isKubeRejection = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Forbidden' || error.code === 'Invalid');
 

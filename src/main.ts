@@ -1,5 +1,5 @@
-// The operator's entry point: reads its flags, serves health and metrics, waits for compatible CRDs, and reconciles its shards of the namespaces.
-// After SIGTERM it finishes the running reconciles, and hands its shards over.
+// The operator's entry point: reads its flags, serves health and metrics, waits for compatible CRDs, and reconciles its
+// shards of the namespaces. After SIGTERM it finishes the running reconciles, and hands its shards over.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentImageSource } from './controllers/agent-pod/program.ts';
@@ -55,7 +55,10 @@ interface RunningOperator {
   readonly stop: () => Promise<void>;
 }
 
-/** The timeout of a write to Kubernetes or etcd. A write begins only if it ends before another replica can own the namespace. */
+/**
+ * The timeout of a write to Kubernetes or etcd. A write begins only if it ends before another replica can own the
+ * namespace.
+ */
 const writeDeadlineMs = 4_000;
 
 /** The entry point of the operator process. */
@@ -123,7 +126,10 @@ const crdLogger =
   (level: 'info' | 'warn', why: string): void =>
     log[level]({ why }, 'installed CRDs');
 
-/** Starts the controllers and joins the replica group. The controllers reconcile the namespace shards that this replica gets. */
+/**
+ * Starts the controllers and joins the replica group. The controllers reconcile the namespace shards that this replica
+ * gets.
+ */
 function runOperator(replica: ProcessContext): RunningOperator {
   const { config, log, metrics, kube } = replica;
   const shards = createOwnedShards(replica);
@@ -236,7 +242,10 @@ function startControllers(
   return { namespaces, clusters, all: [clusters, ...others] };
 }
 
-/** The image and command for agent Pods. Agents run in the operator's image, so Node.js and the agent have the same paths as in this process. */
+/**
+ * The image and command for agent Pods. Agents run in the operator's image, so Node.js and the agent have the same
+ * paths as in this process.
+ */
 const agentSourceOf = ({ ownPod, agentImage, settings }: Config): AgentImageSource => ({
   command: [process.execPath, ...agentNodeFlags(process.execArgv), join(import.meta.dirname, 'agent.js')],
   pullSecrets: settings.etcdImagePullSecrets,
@@ -251,7 +260,10 @@ const createEtcdClient = (metrics: OperatorMetrics, kube: KubeClient) =>
     deadlines: { change: writeDeadlineMs },
   });
 
-/** Throws unless a write can finish before another replica can own the namespace. Calls to etcd end within their own deadline. */
+/**
+ * Throws unless a write can finish before another replica can own the namespace. Calls to etcd end within their own
+ * deadline.
+ */
 function assertLeaseCoversWrite(mayWriteUntil: number): void {
   if (mayWriteUntil - monotonicClock.now() < writeDeadlineMs) {
     throw new KubeError(
@@ -280,7 +292,10 @@ function leaseErrorTracker(log: Logger) {
   };
 }
 
-/** The HTTP routes /healthz and /readyz. A replica without shards is ready, too. One that waits for CRDs, or lacks a necessary permission, is not. */
+/**
+ * The HTTP routes /healthz and /readyz. A replica without shards is ready, too. One that waits for CRDs, or lacks a
+ * necessary permission, is not.
+ */
 const healthPages = (running: () => RunningOperator | undefined, crds: InstalledCRDs): HTTPRoutes => ({
   '/healthz': () => healthCheckPage(() => running()?.stuckReason()),
   '/readyz': () => healthCheckPage(() => crds.notReadyReason() ?? running()?.notReadyReason()),

@@ -1,6 +1,10 @@
-// The options that every command with --existing shares: which images the Pods of a cluster that is not ours are to pull. Pure.
+// The options that every command with --existing shares: which images the Pods of a cluster that is not ours are to
+// pull. Pure.
 
-/** The operator, writer and etcd images that Pods pull when a command runs on an existing Kubernetes cluster (`--existing`). */
+/**
+ * The operator, writer and etcd images that Pods pull when a command runs on an existing Kubernetes cluster
+ * (`--existing`).
+ */
 export interface ExistingClusterImages {
   readonly operator: string;
   readonly writer: string;
@@ -24,7 +28,10 @@ interface ExistingOptionValues {
   readonly 'etcd-image'?: string | undefined;
 }
 
-/** The images named by the options of `--existing`. Undefined for the local cluster, which has its own. Throws if options conflict. */
+/**
+ * The images named by the options of `--existing`. Undefined for the local cluster, which has its own. Throws if
+ * options conflict.
+ */
 export function existingImages(values: ExistingOptionValues): ExistingClusterImages | undefined {
   const { existing, 'operator-image': operator, 'writer-image': writer, 'etcd-image': etcd } = values;
   if (existing !== true) {

@@ -1,4 +1,5 @@
-// Use of an existing Kubernetes cluster that is not ours: checked before anything is installed, and left as it was found.
+// Use of an existing Kubernetes cluster that is not ours: checked before anything is installed, and left as it was
+// found.
 import { ourPlurals } from '../src/crd/installed.ts';
 import type { Kind, KubeObject } from '../src/kube/objects.ts';
 import { ApiError, type Api } from '../test/support/e2e/api.ts';
@@ -20,13 +21,18 @@ const crdNameOf = ({ plural }: Pick<Kind<KubeObject>, 'plural'>) => ({ name: `${
 /** The Kubernetes API calls that are needed to check and clean up a user's existing cluster. */
 type ExistingClusterApi = Pick<Api, 'get' | 'list' | 'delete'>;
 
-/** Whether a test or demo creates the operator's namespace and the CRDs in an existing cluster, and therefore removes them at the end. */
+/**
+ * Whether a test or demo creates the operator's namespace and the CRDs in an existing cluster, and therefore removes
+ * them at the end.
+ */
 export interface CreatedResources {
   readonly namespace: boolean;
   readonly definition: boolean;
 }
 
-/** Refuses, before anything is changed, a cluster that has an etcd-operator: ours would fight with it, or replace it. */
+/**
+ * Refuses, before anything is changed, a cluster that has an etcd-operator: ours would fight with it, or replace it.
+ */
 export async function checkExistingCluster(api: ExistingClusterApi): Promise<CreatedResources> {
   const [other] = await api.list(deployments, { labels: 'app.kubernetes.io/name=etcd-operator' });
   if (other !== undefined)
@@ -37,7 +43,9 @@ export async function checkExistingCluster(api: ExistingClusterApi): Promise<Cre
   };
 }
 
-/** Deletes the CRDs, after the operator is uninstalled and its namespace gone. They stay while any EtcdCluster exists. */
+/**
+ * Deletes the CRDs, after the operator is uninstalled and its namespace gone. They stay while any EtcdCluster exists.
+ */
 export async function removeDefinitions(api: ExistingClusterApi): Promise<void> {
   const left = await api.list(etcdClusters, {});
   if (left.length > 0) return;

@@ -2,7 +2,10 @@
 // The help of every command, in one place, as plain text: it works in a fresh clone, before anything is installed.
 import { benchUsage } from './bench/help.mjs';
 
-/** @typedef {'check' | 'test' | 'mutants' | 'robustness' | 'explain' | 'demo' | 'cluster' | 'operator' | 'bench' | 'plugin' | 'release' | 'docs' | 'etcd-versions'} Command */
+/**
+ * @typedef {'check' | 'test' | 'mutants' | 'robustness' | 'explain' | 'demo' | 'cluster' | 'operator' | 'bench' |
+ * 'plugin' | 'release' | 'docs' | 'etcd-versions'} Command
+ */
 
 /** For every command that can start the local cluster. */
 const localClusterNeeds = `Needs

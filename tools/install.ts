@@ -1,5 +1,5 @@
-// Installs the operator from manifests/ with kubectl, for tests, demo and benchmark. The chart installs the same objects:
-// a contract test compares them, another one installs the chart.
+// Installs the operator from manifests/ with kubectl, for tests, demo and benchmark. The chart installs the same
+// objects: a contract test compares them, another one installs the chart.
 import { join } from 'node:path';
 import { Document } from 'yaml';
 import { buildKustomization, type InstalledObject } from '../test/support/install-objects.ts';
@@ -48,7 +48,10 @@ export function operatorObjects(manifests: string = join(checkout, 'manifests'))
   return buildKustomization(manifests);
 }
 
-/** A manifest as a YAML document. In the operator's Deployment, sets the image and the flags for the etcd and agent images. */
+/**
+ * A manifest as a YAML document. In the operator's Deployment, sets the image and the flags for the etcd and agent
+ * images.
+ */
 export function withImages(
   object: InstalledObject,
   { image, etcdRepository, agentImage }: Pick<Installation, 'image' | 'etcdRepository' | 'agentImage'>,

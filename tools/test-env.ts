@@ -1,4 +1,5 @@
-// The test environment of tests, demo and benchmark, with the operator installed: a local cluster, or the one of the current KUBECONFIG.
+// The test environment of tests, demo and benchmark, with the operator installed: a local cluster, or the one of the
+// current KUBECONFIG.
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { openApi } from '../test/support/e2e/api.ts';
@@ -28,7 +29,10 @@ export interface LocalOptions extends Omit<StartOptions, 'endWithCaller'> {
   readonly keep?: boolean;
 }
 
-/** Starts a local cluster and installs the operator of this checkout. Disposing of the result ends the cluster, unless it is to be kept. */
+/**
+ * Starts a local cluster and installs the operator of this checkout. Disposing of the result ends the cluster, unless
+ * it is to be kept.
+ */
 export async function startLocalEnv({ keep = false, ...options }: LocalOptions): Promise<OwnedEnv> {
   const { name, report } = options;
   const wasRunning = isAlive((await readRunRecord(name))?.owner);
@@ -53,7 +57,10 @@ export function currentKubeconfig(): string {
   return process.env['KUBECONFIG'] ?? join(homedir(), '.kube/config');
 }
 
-/** Installs the operator into the cluster of the current KUBECONFIG. Disposing of the result removes all that was installed, unless it is to be kept. */
+/**
+ * Installs the operator into the cluster of the current KUBECONFIG. Disposing of the result removes all that was
+ * installed, unless it is to be kept.
+ */
 export async function openExistingEnv(images: ExistingClusterImages, report: Report, keep = false): Promise<OwnedEnv> {
   const kubeconfig = currentKubeconfig();
   const { operator: image, etcd: etcdRepository, writer: writerImage } = images;
@@ -102,7 +109,10 @@ async function restartOperator(cluster: Cluster): Promise<void> {
   await cluster.kubectl(['rollout', 'status', ...deployment, '--timeout=90s'], { seconds: 100 });
 }
 
-/** Wraps a running local cluster as a test environment with an API client. Disposing of it stops the cluster, unless `keep` is set. */
+/**
+ * Wraps a running local cluster as a test environment with an API client. Disposing of it stops the cluster, unless
+ * `keep` is set.
+ */
 async function localEnvOf(local: Cluster, writerImage: string, keep: boolean): Promise<OwnedEnv> {
   const { kubeconfig } = local;
   const api = await openApi(local.kubectlPath, kubeconfig);

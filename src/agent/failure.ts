@@ -13,7 +13,10 @@ export class AgentError extends Error {
   }
 }
 
-/** The database to restore does not fit into the quota. With `storage.maxSize`, the operator sizes the next volume by `databaseBytes`. */
+/**
+ * The database to restore does not fit into the quota. With `storage.maxSize`, the operator sizes the next volume by
+ * `databaseBytes`.
+ */
 export class DatabaseTooLargeError extends AgentError {
   readonly databaseBytes: number;
   constructor(databaseBytes: number, quota: number) {
@@ -40,7 +43,10 @@ export function catchStoreRefusal(error: unknown): StoreError {
 /** The message of an error without its final full stop, for use inside a sentence. */
 export const errorClause = (error: unknown): string => errorMessage(error).replace(/[\s.]+$/, '');
 
-/** The length to which a failure message is cut. Keeps the answer below the 4,096 bytes that the kubelet keeps of a termination message. */
+/**
+ * The length to which a failure message is cut. Keeps the answer below the 4,096 bytes that the kubelet keeps of a
+ * termination message.
+ */
 const maxMessageLength = 1_000;
 
 /** Converts the error that ended a task into the agent's result for the operator: a reason and a message. */

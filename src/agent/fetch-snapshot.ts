@@ -9,7 +9,10 @@ import type { AgentAnswer, FetchTask } from './protocol/task.ts';
 
 export type { FetchTools };
 
-/** Runs the task Fetch: downloads a snapshot, a plain database file, or the base of a point-in-time recovery to the member's volume. */
+/**
+ * Runs the task Fetch: downloads a snapshot, a plain database file, or the base of a point-in-time recovery to the
+ * member's volume.
+ */
 export async function fetchSnapshot(task: FetchTask, tools: FetchTools): Promise<AgentAnswer> {
   const before = await answerIfAlreadyRestored(task);
   if (before !== undefined) return before;

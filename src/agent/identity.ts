@@ -1,5 +1,5 @@
-// The client certificate with which an agent authenticates to etcd, as files in a folder. Its common name is that of the user root. Where members ask for no
-// certificate, the folder also has the password of the operator's user.
+// The client certificate with which an agent authenticates to etcd, as files in a folder. Its common name is that of
+// the user root. Where members ask for no certificate, the folder also has the password of the operator's user.
 import { readFile, writeFile } from 'node:fs/promises';
 import { operatorPasswordKey } from '../crd/tls-names.ts';
 import { operatorUser } from '../etcd/auth.ts';
@@ -9,7 +9,10 @@ import { certificateBackdateMs } from '../pki/authority.ts';
 import { issueAuthority, issueLeaf } from '../pki/issue.ts';
 import { listFolder } from './formats/restored-volume.ts';
 
-/** Reads the certificate, key and CA from a folder. Every `Call` with this identity logs in by itself when its member asks for a user. */
+/**
+ * Reads the certificate, key and CA from a folder. Every `Call` with this identity logs in by itself when its member
+ * asks for a user.
+ */
 export async function readClientIdentity(folder: string): Promise<ClientIdentity> {
   const { authorities, certificate, key } = identityPaths(folder);
   const read = (path: string) => readFile(path, 'utf8');
@@ -22,7 +25,10 @@ export async function readClientIdentity(folder: string): Promise<ClientIdentity
 
 const dayMs = 24 * 3_600_000;
 
-/** Issues a one-day certificate for an etcd that only this Pod can reach. Server and client both use it, and the key of the CA is not kept. */
+/**
+ * Issues a one-day certificate for an etcd that only this Pod can reach. Server and client both use it, and the key of
+ * the CA is not kept.
+ */
 export async function writeTemporaryIdentity(folder: string, serverName: string): Promise<void> {
   const now = Date.now();
   const lifetime = { startsAt: now - certificateBackdateMs, endsAt: now + dayMs };

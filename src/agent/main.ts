@@ -124,7 +124,8 @@ async function runKeysTask(task: KeysTask, tools: KeysTools): Promise<AgentAnswe
 }
 
 /**
- * Runs the continuous backup agent until the Pod stops. It retries by itself, so store calls get a short retry limit, and the status reports an outage early.
+ * Runs the continuous backup agent until the Pod stops. It retries by itself, so store calls get a short retry limit,
+ * and the status reports an outage early.
  */
 async function runRecorder(task: RecordTask, stopping: AbortSignal): Promise<AgentAnswer> {
   const store = reopeningStore(() =>

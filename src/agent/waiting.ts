@@ -62,7 +62,10 @@ export const processClock: AgentClock = {
   timeout: (milliseconds) => AbortSignal.timeout(milliseconds),
 };
 
-/** The duration from which a failed attempt counts as costly for the retry backoff: it has done more than wait for timeouts, such as transfer a snapshot. */
+/**
+ * The duration from which a failed attempt counts as costly for the retry backoff: it has done more than wait for
+ * timeouts, such as transfer a snapshot.
+ */
 const costlyAttemptMs = 15_000;
 
 /** The pause after a failed attempt. It stays short after cheap ones, so that replication resumes soon. */

@@ -1,5 +1,6 @@
-// A spec as the operator reads it: with the defaults of the schema, with quantities as text, and in the spelling that members get. Pure.
-// The API server sets the same defaults. They lack in a dump of an older operator, and under an older CRD that the operator cannot read.
+// A spec as the operator reads it: with the defaults of the schema, with quantities as text, and in the spelling that
+// members get. Pure. The API server sets the same defaults. They lack in a dump of an older operator, and under an
+// older CRD that the operator cannot read.
 import { stripVersionPrefix } from '../etcd/versions.ts';
 import { toGoDuration } from '../values/duration.ts';
 import { isRecord } from '../values/deep-equal.ts';
@@ -29,7 +30,10 @@ function applyDefaults(given: unknown, { default: byDefault, properties = {}, it
   return { ...value, ...Object.fromEntries(inner) };
 }
 
-/** Normalizes the version and durations, which reach images, flags, hashes or cert-manager. So v3.6.16 for 3.6.16, or 1d for 24h, changes nothing. */
+/**
+ * Normalizes the version and durations, which reach images, flags, hashes or cert-manager. So v3.6.16 for 3.6.16, or 1d
+ * for 24h, changes nothing.
+ */
 function normalizeSpelling(spec: EtcdClusterSpec): EtcdClusterSpec {
   const { version, etcd, integrity, tls } = spec;
   const { period } = etcd.autoCompaction;

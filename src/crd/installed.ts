@@ -32,7 +32,9 @@ export function schemaFieldPaths(
   ];
 }
 
-/** What the CRD lacks, for people. Undefined if it lacks nothing. `versions` is undefined if the CRD is not installed. */
+/**
+ * What the CRD lacks, for people. Undefined if it lacks nothing. `versions` is undefined if the CRD is not installed.
+ */
 export function crdProblemOf(plural: OurPlural, versions: readonly CrdVersion[] | undefined): string | undefined {
   const name = `${plural}.${apiVersion.split('/')[0] ?? ''}`;
   if (versions === undefined) return `the CRD ${name} is not installed`;

@@ -21,7 +21,10 @@ export const labels = {
   operation: `${group}/operation`,
   /** On an EtcdSnapshot: the EtcdSnapshotSchedule that created it. */
   schedule: `${group}/schedule`,
-  /** On the Pod that records the history of an EtcdCluster, and on the ConfigMap about that history: the name of the cluster. */
+  /**
+   * On the Pod that records the history of an EtcdCluster, and on the ConfigMap about that history: the name of the
+   * cluster.
+   */
   records: `${group}/records`,
   /** On the Pod that feeds a standby, and on its Service: the name of the cluster. */
   feeds: `${group}/feeds`,
@@ -39,7 +42,10 @@ export const labels = {
 
 /** The keys of the Kubernetes annotations that the operator uses. */
 export const annotations = {
-  /** Latches, on the PVC (or on the Pod of a member in memory). The operator writes each one before the event that it records. */
+  /**
+   * Latches, on the PVC (or on the Pod of a member in memory). The operator writes each one before the event that it
+   * records.
+   */
   clusterID: `${group}/cluster-id`,
   memberID: `${group}/member-id`,
   claimUID: `${group}/claim-uid`,
@@ -59,7 +65,10 @@ export const annotations = {
   clientAuthorities: `${group}/client-authorities`,
   /** On the ConfigMap with the CAs: when the first certificate expires. */
   certificatesEnd: `${group}/certificates-end`,
-  /** On the ConfigMap with the CAs: the names in the server certificate, if clients can have other addresses than those of the Services. */
+  /**
+   * On the ConfigMap with the CAs: the names in the server certificate, if clients can have other addresses than those
+   * of the Services.
+   */
   serverNames: `${group}/server-names`,
   /** On the ConfigMap with the CAs: the users of etcd whose certificates the operator issues. */
   certificateUsers: `${group}/certificate-users`,
@@ -100,22 +109,31 @@ export const annotations = {
   copyOf: `${group}/copy-of`,
   /** On a PVC and on the client Service: the names of labels, annotations and fields that come from the spec. */
   given: `${group}/given`,
-  /** On a Pod: the hash of its settings without the image, and the hash of the image. An image Pod has only the first one. */
+  /**
+   * On a Pod: the hash of its settings without the image, and the hash of the image. An image Pod has only the first
+   * one.
+   */
   podHash: `${group}/pod-hash`,
   imageHash: `${group}/image-hash`,
   /**
-   * On a Pod beside the members: the hash of its settings. While it waits, a Pod with other settings replaces it. On an EtcdSnapshot: those of its last retry.
+   * On a Pod beside the members: the hash of its settings. While it waits, a Pod with other settings replaces it. On an
+   * EtcdSnapshot: those of its last retry.
    */
   settingsHash: `${group}/settings-hash`,
   /** On the Pod of a recorder: when the operator stopped it, because it kept running out of memory. */
   outOfMemoryTime: `${group}/out-of-memory-time`,
-  /** On a Pod: the image of each container as the operator wrote it. A webhook can replace the image in the Pod itself. */
+  /**
+   * On a Pod: the image of each container as the operator wrote it. A webhook can replace the image in the Pod itself.
+   */
   images: `${group}/images`,
   /** On an image Pod: since when the operator tries to run such a Pod; milliseconds since the epoch. */
   triedSince: `${group}/tried-since`,
   /** On a Pod: the container that ran when the operator changed the image. */
   formerContainer: `${group}/former-container`,
-  /** On a Pod, as JSON: `spec.resources` when the operator created the Pod, or last resized it. An autoscaler can change the Pod itself. */
+  /**
+   * On a Pod, as JSON: `spec.resources` when the operator created the Pod, or last resized it. An autoscaler can change
+   * the Pod itself.
+   */
   resources: `${group}/resources`,
   /** On a Pod, as JSON: a resize that has begun, why Kubernetes refused it, and the last change of the memory limit. */
   resize: `${group}/resize`,
@@ -127,7 +145,10 @@ export const annotations = {
   letsOperatorIn: `${group}/lets-operator-in`,
   /** On a Pod: a change makes the kubelet look at the Pod at once. */
   touched: `${group}/touched`,
-  /** On an EtcdSnapshot and an EtcdOperation: which object the operator has worked on, and where its data is. Backup tools keep this. */
+  /**
+   * On an EtcdSnapshot and an EtcdOperation: which object the operator has worked on, and where its data is. Backup
+   * tools keep this.
+   */
   origin: `${group}/origin`,
   /** On a complete EtcdSnapshot: since when the store lacks its data, as the recorder of its cluster has found. */
   dataMissing: `${group}/data-missing`,
@@ -135,15 +156,23 @@ export const annotations = {
   replaceLogin: `${group}/replace-login`,
   /** On the Secret of an EtcdUser: `status.replacements`, when its credentials were written. */
   replacements: `${group}/replacements`,
-  /** On an EtcdCluster that was the source of a switch: its cluster ID, then the ID and the name of the cluster that has taken over. */
+  /**
+   * On an EtcdCluster that was the source of a switch: its cluster ID, then the ID and the name of the cluster that has
+   * taken over.
+   */
   replacedBy: `${group}/replaced-by`,
-  /** On an EtcdCluster: a CA rotation waits before each step for which applications must have reloaded. Users set it. */
+  /**
+   * On an EtcdCluster: a CA rotation waits before each step for which applications must have reloaded. Users set it.
+   */
   holdCARotation: `${group}/hold-ca-rotation`,
   /** On an EtcdCluster: the same as spec.paused. */
   paused: `${group}/paused`,
 } as const;
 
-/** Whether the annotation `paused` has any value but `false`. People also write `yes` or `1`, and then believe that the cluster is paused. */
+/**
+ * Whether the annotation `paused` has any value but `false`. People also write `yes` or `1`, and then believe that the
+ * cluster is paused.
+ */
 export const isPausedByAnnotation = ({ metadata }: KubeObject): boolean =>
   !['false', undefined].includes(metadata?.annotations?.[annotations.paused]);
 
@@ -167,8 +196,14 @@ export const snapshotFinalizer = `${group}/stored-data`;
 /** The value of `app.kubernetes.io/name` on the Pods of snapshot agents, and of usage analyses. */
 export const snapshotAppName = 'etcd-snapshot';
 
-/** The label that identifies the ValidatingAdmissionPolicy against the deletion of clusters, and its binding. Tools such as kustomize change their names. */
+/**
+ * The label that identifies the ValidatingAdmissionPolicy against the deletion of clusters, and its binding. Tools such
+ * as kustomize change their names.
+ */
 export const protectionPolicy = { [`${group}/policy`]: 'deletion-protection' };
 
-/** The condition type of the readiness gate on members' Pods, with which the operator decides whether a member gets client traffic. */
+/**
+ * The condition type of the readiness gate on members' Pods, with which the operator decides whether a member gets
+ * client traffic.
+ */
 export const inQuorumGate = `${group}/in-quorum`;

@@ -1,4 +1,5 @@
-// The reasons of `status.plan`: one table for the code, the conditions and docs/reasons.md. Names are a contract: alerts depend on them.
+// The reasons of `status.plan`: one table for the code, the conditions and docs/reasons.md. Names are a contract:
+// alerts depend on them.
 import { checkReasons } from './reasons/check.ts';
 import { personReasons } from './reasons/person.ts';
 import { row, type Nature, type ReasonFacts } from './reasons/reason.ts';
@@ -82,7 +83,10 @@ export const reasons: Readonly<Record<Reason, ReasonFacts>> = reasonTable;
 /** The table of status reasons, for lookups with any string. */
 const reasonsByName: Readonly<Partial<Record<string, ReasonFacts>>> = reasonTable;
 
-/** The category of a reason, such as work or waiting. Undefined for a reason of another version of the operator, as a status can have it. */
+/**
+ * The category of a reason, such as work or waiting. Undefined for a reason of another version of the operator, as a
+ * status can have it.
+ */
 export const natureOf = (reason: string): Nature | undefined => reasonsByName[reason]?.nature;
 
 /** Whether the word is one of the reasons that the operator defines for its status and Events. */

@@ -1,4 +1,5 @@
-// What can be wrong with a spec that the API server has accepted. Pure. Every other mistake is refused by the CRD alone.
+// What can be wrong with a spec that the API server has accepted. Pure. Every other mistake is refused by the CRD
+// alone.
 import { unreachableVersionMessage } from '../etcd/upgrade-path.ts';
 import { minorOf, unsupportedVersionMessage } from '../etcd/versions.ts';
 import { isQuantityBelow, parseQuantity } from '../values/quantity.ts';
@@ -32,7 +33,8 @@ export function validateSpec(spec: EtcdClusterSpec, latched: LatchedMemberFacts 
 
 /**
  * The validation messages for an invalid size, version, storage size or cipher list in a stored EtcdCluster spec.
- * The CRD accepts these once they are stored (`unlessStored`), and a newer CRD accepts versions that this operator does not know.
+ * The CRD accepts these once they are stored (`unlessStored`), and a newer CRD accepts versions that this operator does
+ * not know.
  */
 function storedProblems({ size, version, storage, tls }: EtcdClusterSpec): string[] {
   return [
@@ -45,7 +47,10 @@ function storedProblems({ size, version, storage, tls }: EtcdClusterSpec): strin
   ];
 }
 
-/** Mistakes in `spec.resources`. A CRD has no type for an amount that is text or a fraction, so its rules cannot read these. */
+/**
+ * Mistakes in `spec.resources`. A CRD has no type for an amount that is text or a fraction, so its rules cannot read
+ * these.
+ */
 function resourceProblems({ resources: { requests = {}, limits = {} } }: EtcdClusterSpec): string[] {
   const amounts = [...Object.values(requests), ...Object.values(limits)];
   return [
@@ -64,7 +69,10 @@ function resourceProblems({ resources: { requests = {}, limits = {} } }: EtcdClu
 /** Whether Kubernetes knows this resource name. With another one, a member that restarts gets no Pod. */
 const isResourceName = (name: string): boolean => /^(?:cpu|memory|ephemeral-storage|hugepages-.+|.+\/.+)$/.test(name);
 
-/** The validation messages for quantities in a spec that the operator cannot parse. Kubernetes reads more forms, such as 1e009. */
+/**
+ * The validation messages for quantities in a spec that the operator cannot parse. Kubernetes reads more forms, such as
+ * 1e009.
+ */
 const quantityProblems = ({ etcd, maintenance, storage }: EtcdClusterSpec): string[] => [
   ...problemIf(isInvalidQuantity(storage.maxSize), messages.maxSize),
   ...problemIf(isInvalidQuantity(etcd.backendQuota), messages.backendQuota),
@@ -95,7 +103,10 @@ function windowProblems({ maintenance }: EtcdClusterSpec): string[] {
   ];
 }
 
-/** Whether the text is a DNS name or IP address that a server certificate can have. The CRD's pattern alone accepts invalid IPv6 addresses. */
+/**
+ * Whether the text is a DNS name or IP address that a server certificate can have. The CRD's pattern alone accepts
+ * invalid IPv6 addresses.
+ */
 export const isServerName = (name: string): boolean =>
   new RegExp(patterns.serverName).test(name) && hasValidAddress(name);
 

@@ -43,9 +43,15 @@ export interface EtcdOptions {
   readonly extraArgs?: Readonly<Record<string, string>>;
   /** The member compares its data with that of its peers before it serves clients. */
   readonly checkAtBoot: boolean;
-  /** How often the leader compares the data of all members, such as `1h`. `0s`: never. Default: never, and each hour on 3.4. */
+  /**
+   * How often the leader compares the data of all members, such as `1h`. `0s`: never. Default: never, and each hour on
+   * 3.4.
+   */
   readonly checkInterval?: string;
-  /** Bytes. A starting member defragments its database first, if that frees at least this much. Default: never. 3.4 never does. */
+  /**
+   * Bytes. A starting member defragments its database first, if that frees at least this much. Default: never. 3.4
+   * never does.
+   */
   readonly reclaimAtStart?: number;
 }
 
@@ -107,15 +113,17 @@ export function etcdArguments(member: MemberArguments): EtcdArguments {
 /** An empty command line and environment, for an unknown etcd version. */
 const noArguments = { args: [], variables: {} };
 
-/** A kubelet probe of the etcd process, on its metrics listener. It needs no leader: an election must not kill members. */
+/**
+ * A kubelet probe of the etcd process, on its metrics listener. It needs no leader: an election must not kill members.
+ */
 export type ProbeSpec =
   | { readonly type: 'HTTP'; readonly path: string; readonly port: number }
   | { readonly type: 'TCP'; readonly port: number };
 
 /**
- * The liveness and readiness probes for an etcd version. The metrics listener opens after the log is replayed. Readiness cannot use the client port, because
- * the port opens before the member serves clients. A member that defragments its database answers no read, and must live on: a restart would begin the work
- * again.
+ * The liveness and readiness probes for an etcd version. The metrics listener opens after the log is replayed.
+ * Readiness cannot use the client port, because the port opens before the member serves clients. A member that
+ * defragments its database answers no read, and must live on: a restart would begin the work again.
  */
 export function probesFor(version: string): { readonly liveness: ProbeSpec; readonly readiness: ProbeSpec } {
   const minor = minorOf(version);
@@ -130,9 +138,9 @@ const MiB = 1024 * 1024;
 export const maxQuotaBytes = 8 * 1024 * MiB; // etcd warns above 8 GiB: a larger file slows down start, snapshot and repair
 
 /**
- * The backend quota for a volume of this size. The volume must hold two copies of the database: a defragmentation, or a snapshot from the leader, writes a
- * second file. The rest is for the WAL (five files of 64 MiB, and the next one). A tenth stays free for the file system, and because the last write can exceed
- * the quota.
+ * The backend quota for a volume of this size. The volume must hold two copies of the database: a defragmentation, or a
+ * snapshot from the leader, writes a second file. The rest is for the WAL (five files of 64 MiB, and the next one). A
+ * tenth stays free for the file system, and because the last write can exceed the quota.
  */
 export function quotaForVolume(volumeBytes: number): number {
   const quota = Math.min(maxQuotaBytes, volumeBytesWithoutWAL(volumeBytes) * 0.45);
@@ -236,8 +244,9 @@ const corruptionCheckOptions = (
 };
 
 /**
- * The operator's default for etcd's flag `snapshot-count`, unless the spec sets one: 10,000 before 3.6, and 1,000 on a 3.6 that leads to 3.7.
- * Before 3.6 etcd's own is 100,000, and a member skips the corruption check at boot until its first raft snapshot.
+ * The operator's default for etcd's flag `snapshot-count`, unless the spec sets one: 10,000 before 3.6, and 1,000 on a
+ * 3.6 that leads to 3.7. Before 3.6 etcd's own is 100,000, and a member skips the corruption check at boot until its
+ * first raft snapshot.
  */
 function snapshotCountOptions(
   minor: Minor,
@@ -277,7 +286,9 @@ const featureGatesVariable = 'ETCD_FEATURE_GATES';
 const parseFeatureGates = (variables: Variables): readonly string[] =>
   variables[featureGatesVariable]?.split(',') ?? [];
 
-/** A member's environment variables with etcd's feature gates replaced by these. Without gates, the variable is removed. */
+/**
+ * A member's environment variables with etcd's feature gates replaced by these. Without gates, the variable is removed.
+ */
 function withFeatureGates(variables: Variables, gates: readonly string[]): Variables {
   const { [featureGatesVariable]: _, ...others } = variables;
   return gates.length === 0 ? others : { ...variables, [featureGatesVariable]: gates.join() };
@@ -290,7 +301,10 @@ export const extraFeatureGatesOf = (variables: Variables): readonly string[] =>
 /** The environment variables that turn on the initial corruption check before 3.6. */
 const bootCheckVariables = Object.keys(toEtcdVariables(experimentalCheckFlags.atBoot));
 
-/** Whether etcd's environment variables set its corruption check at startup, as a feature gate or in a variable of its own. */
+/**
+ * Whether etcd's environment variables set its corruption check at startup, as a feature gate or in a variable of its
+ * own.
+ */
 export const hasInitialCorruptCheck = (variables: Variables): boolean =>
   parseFeatureGates(variables).includes(initialCorruptCheckGate) ||
   bootCheckVariables.some((name) => variables[name] !== undefined);

@@ -9,7 +9,10 @@ import { toEtcdError } from './grpc-errors.ts';
 import { UnsupportedCall } from './rpc-versions.ts';
 import { derivePassword } from './seeded-password.ts';
 
-/** Reads etcd's auth state: whether it is enabled, these users and roles with their grants, and the names of all roles of EtcdUsers. */
+/**
+ * Reads etcd's auth state: whether it is enabled, these users and roles with their grants, and the names of all roles
+ * of EtcdUsers.
+ */
 export async function readAuth(call: MemberCall, names: AuthNames): Promise<readonly AuthEntry[]> {
   const listRoles = () => call.sendUnary(Auth.method.roleList, {}).then((answer) => answer.roles);
   const [isOn, users, listed] = await Promise.all([
@@ -42,12 +45,15 @@ export async function readAuthStatus(call: MemberCall): Promise<AuthStatusRespon
   }
 }
 
-/** Asks a member whether etcd's authentication is on: by AuthStatus or, where that gives no answer, by a login attempt. */
+/**
+ * Asks a member whether etcd's authentication is on: by AuthStatus or, where that gives no answer, by a login attempt.
+ */
 const isAuthEnabled = async (call: MemberCall): Promise<boolean> =>
   (await readAuthStatus(call))?.enabled ?? (await probeAuthByLogin(call));
 
 /**
- * Whether authentication is on, found by a login that fails before it reaches the raft log. Works with each version. etcd logs a warning with this user name.
+ * Whether authentication is on, found by a login that fails before it reaches the raft log. Works with each version.
+ * etcd logs a warning with this user name.
  */
 export async function probeAuthByLogin(call: MemberCall): Promise<boolean> {
   try {

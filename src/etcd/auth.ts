@@ -35,8 +35,8 @@ export interface AuthChange {
 export const etcdUserRolePrefix = 'etcdoperator.dev/user/';
 
 /**
- * The name prefix of the etcd role that marks a migration's source as fenced. The ID of the cluster that takes over follows it.
- * As a name in `AuthNames`, it asks for all such roles.
+ * The name prefix of the etcd role that marks a migration's source as fenced. The ID of the cluster that takes over
+ * follows it. As a name in `AuthNames`, it asks for all such roles.
  */
 export const fenceRolePrefix = 'etcdoperator.dev/replaced-';
 

@@ -1,7 +1,10 @@
 // Reads the answer of a Pod that a user controls: its size must not be up to the Pod.
 import { formatMiB, MiB } from '../values/size-of.ts';
 
-/** The size limit of a response from an etcd member, equal to gRPC's default. The metrics page of etcd has about 0.2 MiB. */
+/**
+ * The size limit of a response from an etcd member, equal to gRPC's default. The metrics page of etcd has about
+ * 0.2 MiB.
+ */
 export const maxMemberResponseBytes = 4 * MiB;
 
 /** Reads a stream as UTF-8. Throws a RangeError above `maxMemberResponseBytes`, which ends the stream. */

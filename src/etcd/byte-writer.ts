@@ -1,5 +1,5 @@
-// Writes protobuf into one buffer, where lengths are known in advance. The writer of protobuf-es keeps an array for each field, which a revision
-// with a million keys cannot afford.
+// Writes protobuf into one buffer, where lengths are known in advance. The writer of protobuf-es keeps an array for
+// each field, which a revision with a million keys cannot afford.
 
 /** The protobuf tag of a field with bytes or with a message. */
 export const bytesTag = (field: number): number => (field << 3) | 2;
@@ -21,10 +21,16 @@ export const totalBytes = (chunks: readonly Uint8Array[]): number =>
 /** The size with which the protobuf write buffer starts. */
 const initialBytes = 2 ** 16;
 
-/** The factor by which the protobuf write buffer grows. Large, so that little is copied: pages that are never written take no memory. */
+/**
+ * The factor by which the protobuf write buffer grows. Large, so that little is copied: pages that are never written
+ * take no memory.
+ */
 const growthFactor = 16;
 
-/** The bytes that stay free at the start of the protobuf write buffer, for the tag and the length that `takeAsField` adds. */
+/**
+ * The bytes that stay free at the start of the protobuf write buffer, for the tag and the length that `takeAsField`
+ * adds.
+ */
 const headroomBytes = 6;
 
 /** A reusable, growing buffer for protobuf. */

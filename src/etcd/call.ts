@@ -46,12 +46,18 @@ export class MemberCall {
     return this.#connection.visit.token?.isStandIn === true;
   }
 
-  /** Awaits a change of the client's own user, then drops its tokens, which the change invalidates. Also after a failure: etcd has possibly made the change. */
+  /**
+   * Awaits a change of the client's own user, then drops its tokens, which the change invalidates. Also after a
+   * failure: etcd has possibly made the change.
+   */
   async resetTokensAfter(change: Promise<unknown>): Promise<void> {
     await change.finally(() => this.#connection.shared.session.reset());
   }
 
-  /** The gRPC metadata for a stream. Use it right after `linearizableRead`: that call has logged in if the member asks for a user. */
+  /**
+   * The gRPC metadata for a stream. Use it right after `linearizableRead`: that call has logged in if the member asks
+   * for a user.
+   */
   streamMetadata(needsLeader = false): Metadata {
     return grpcMetadataOf(this.#connection.visit.token?.value, needsLeader);
   }
@@ -64,7 +70,10 @@ export class MemberCall {
     return known;
   }
 
-  /** Sends a unary RPC. Fails at once if the member knows no leader, instead of waiting for one. Throws `UnsupportedCall` if a member can be too old. */
+  /**
+   * Sends a unary RPC. Fails at once if the member knows no leader, instead of waiting for one. Throws
+   * `UnsupportedCall` if a member can be too old.
+   */
   async sendUnary<I extends DescMessage, O extends DescMessage>(
     method: DescMethodUnary<I, O>,
     request: MessageInitShape<I>,
@@ -74,15 +83,19 @@ export class MemberCall {
     return this.#send(method, request, true);
   }
 
-  /** A linearizable read. Afterwards the member has every write that was acknowledged before. Returns the revision of the member. */
+  /**
+   * A linearizable read. Afterwards the member has every write that was acknowledged before. Returns the revision of
+   * the member.
+   */
   async linearizableRead(): Promise<bigint> {
     const { header } = await this.sendUnary(KV.method.range, linearizableProbeRequest);
     return header?.revision ?? 0n;
   }
 
   /**
-   * Whether the cluster version is known to be 3.5 or newer, with no downgrade to 3.4 in progress. The cluster version is that of the oldest
-   * member, including learners and members that are down. It can go down, so nothing is cached. A client port can lack HTTP, and so /version.
+   * Whether the cluster version is known to be 3.5 or newer, with no downgrade to 3.4 in progress. The cluster version
+   * is that of the oldest member, including learners and members that are down. It can go down, so nothing is cached. A
+   * client port can lack HTTP, and so /version.
    */
   async #isClusterAtLeast35(): Promise<boolean> {
     const { version } = await this.identity();
@@ -91,7 +104,8 @@ export class MemberCall {
     // A validation is no option here: from 3.6 on, it does not check whether the cluster version is set.
     if (isVersionAtLeast(version, '3.6.0')) return isVersionAtLeast((await this.status()).storageVersion, '3.6.0');
     try {
-      // A linearizable read that changes nothing. It succeeds only if the cluster version is 3.5, and no downgrade is enabled.
+      // A linearizable read that changes nothing. It succeeds only if the cluster version is 3.5, and no downgrade is
+      // enabled.
       await this.#send(Maintenance.method.downgrade, { action: DowngradeAction.VALIDATE, version: '3.4' }, true);
       return true;
     } catch (error) {
@@ -134,8 +148,9 @@ export class MemberCall {
 }
 
 /**
- * The least time that a login gets. It outlasts a short deadline, so the next call has its token. A login needs a bcrypt and the raft log. The time counts from
- * when the password is sent: a busy Kubernetes can need longer than this for the Secret.
+ * The least time that a login gets. It outlasts a short deadline, so the next call has its token. A login needs a
+ * bcrypt and the raft log. The time counts from when the password is sent: a busy Kubernetes can need longer than this
+ * for the Secret.
  */
 const loginTimeoutMs = 5_000;
 
@@ -150,5 +165,8 @@ function identityOf(answer: Message): MemberIdentity {
   return { clusterID: header?.clusterId ?? 0n, memberID: header?.memberId ?? 0n, version };
 }
 
-/** The range request that tests whether a member serves linearizable reads. The key does not have to exist: only the linearizable read counts. */
+/**
+ * The range request that tests whether a member serves linearizable reads. The key does not have to exist: only the
+ * linearizable read counts.
+ */
 const linearizableProbeRequest = { key: new Uint8Array([0]), countOnly: true };

@@ -15,7 +15,10 @@ export const checkKeyDeleteBatchSize = 1_000;
 export const countCheckKeys = async (call: MemberCall): Promise<number> =>
   Number((await call.sendUnary(KV.method.range, { ...checkKeyRange, countOnly: true })).count);
 
-/** How long one call of `deleteCheckKeys` keeps deleting the keys of a performance check. Shorter than the deadline of the whole call. */
+/**
+ * How long one call of `deleteCheckKeys` keeps deleting the keys of a performance check. Shorter than the deadline of
+ * the whole call.
+ */
 const deleteBudgetMs = 2_000;
 
 /** Deletes the keys of a performance check in batches, until none is left or `deleteBudgetMs` has passed. */

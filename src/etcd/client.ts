@@ -1,4 +1,5 @@
-// The real Etcd, over gRPC; only metrics() uses HTTP. Each call has one deadline for all its requests, and is tried once.
+// The real Etcd, over gRPC; only metrics() uses HTTP. Each call has one deadline for all its requests, and is tried
+// once.
 import { EtcdError, type EtcdCode } from '../errors.ts';
 import { toEtcdMember, toEtcdStatus } from './responses.ts';
 import { operatorUser, type AuthEntry, type AuthNames, type SeededPassword } from './auth.ts';
@@ -37,7 +38,9 @@ export interface Deadlines {
   readonly change: number;
   readonly hash: number;
   readonly compact: number;
-  /** For metrics that say only whether a member defragments: a member that hangs must not delay each observation twice. */
+  /**
+   * For metrics that say only whether a member defragments: a member that hangs must not delay each observation twice.
+   */
   readonly glance: number;
   /** After this time without any answer, a new connection replaces the old one. */
   readonly silence: number;
@@ -47,7 +50,8 @@ export interface Deadlines {
 
 /** The default deadlines of calls to etcd and timers of connections, in milliseconds. */
 const defaultDeadlines: Deadlines = {
-  // A member answers in milliseconds. Three seconds are longer than an election, so an election does not look like a dead member.
+  // A member answers in milliseconds. Three seconds are longer than an election, so an election does not look like a
+  // dead member.
   read: 3_000,
   // A change goes through the raft log. etcd itself gives up after seven seconds.
   change: 5_000,
@@ -289,8 +293,8 @@ class EtcdClient implements Etcd {
   }
 
   /**
-   * Whether to replace the connection after this error. gRPC repeats a failed connect until a member serves. Without a leader, a member accepts connections,
-   * but serves no client.
+   * Whether to replace the connection after this error. gRPC repeats a failed connect until a member serves. Without a
+   * leader, a member accepts connections, but serves no client.
    */
   #shouldReconnect({ answeredAt }: EtcdConnection, { code }: EtcdError): boolean {
     if (code === 'ConnectionRefused' || code === 'ConnectionEnded') return true;
@@ -315,7 +319,10 @@ class EtcdClient implements Etcd {
 /** Whether the error is an EtcdError with this code. */
 const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof EtcdError && error.code === code;
 
-/** An etcd key range that never contains a key: it ends before it starts. Deleting it writes a raft entry, and changes no data. */
+/**
+ * An etcd key range that never contains a key: it ends before it starts. Deleting it writes a raft entry, and changes
+ * no data.
+ */
 const emptyRange = { key: new Uint8Array([2]), rangeEnd: new Uint8Array([1]) };
 /** How many writes to etcd one call has in flight at a time. */
 const writeConcurrency = 200;

@@ -24,7 +24,10 @@ export interface MemberIdentity {
 /** What the connections to the members of one cluster share. */
 export interface SharedClusterState {
   readonly session: AuthSession;
-  /** Credentials that replace those of the certificate, so they also apply without TLS. Only for an external etcd that has no https. */
+  /**
+   * Credentials that replace those of the certificate, so they also apply without TLS. Only for an external etcd that
+   * has no https.
+   */
   readonly logins?: Certificate['logins'];
   /** The voter that has answered last. */
   voter?: Client;
@@ -58,7 +61,10 @@ export class EtcdConnection {
     });
   }
 
-  /** How to log in at this member. Undefined for a client without a password. `deadline` gives a time in milliseconds, for each login. */
+  /**
+   * How to log in at this member. Undefined for a client without a password. `deadline` gives a time in milliseconds,
+   * for each login.
+   */
   authenticator({ clusterID }: Endpoint, deadline: () => number): Authenticator | undefined {
     const logins = this.#logins;
     return logins && { clusterID, logins, logIn: (login) => logIn(this.client, this.shared.voter, login, deadline()) };
@@ -84,7 +90,10 @@ export class EtcdConnection {
     if (this.#isRetired && this.#calls === 0) this.client.close();
   }
 
-  /** The cached identity of the member. Undefined before the first Status and after the connection is lost: the next one can lead to another member. */
+  /**
+   * The cached identity of the member. Undefined before the first Status and after the connection is lost: the next one
+   * can lead to another member.
+   */
   get identity(): MemberIdentity | undefined {
     return this.#identity;
   }
@@ -102,18 +111,21 @@ export class EtcdConnection {
 }
 
 /**
- * A TLS connection is replaced at this age. It keeps its certificate, and needs it again after a restart of the member. Certificates and CAs are renewed
- * earlier than this.
+ * A TLS connection is replaced at this age. It keeps its certificate, and needs it again after a restart of the member.
+ * Certificates and CAs are renewed earlier than this.
  */
 const maxTLSConnectionAgeMs = 600_000;
 
 /**
- * The most TLS clusters for which every member is probed with a new connection in each interval: about 30 handshakes a second.
- * With more clusters, the members of each cluster take turns.
+ * The most TLS clusters for which every member is probed with a new connection in each interval: about 30 handshakes a
+ * second. With more clusters, the members of each cluster take turns.
  */
 const maxClustersProbedPerMember = 100;
 
-/** A gRPC connection to one etcd member in the pool, with its endpoint, certificate, and the time of the last connection attempt. */
+/**
+ * A gRPC connection to one etcd member in the pool, with its endpoint, certificate, and the time of the last connection
+ * attempt.
+ */
 interface PooledConnection {
   readonly at: Endpoint;
   readonly connection: EtcdConnection;
@@ -139,7 +151,9 @@ export class ConnectionPool {
   readonly #groups = new Map<string | undefined, ClusterConnections>();
   readonly #probeIntervalMs: number;
 
-  /** `probeIntervalMs`: the time between two new connections to a member with TLS, or in a large fleet to its cluster. */
+  /**
+   * `probeIntervalMs`: the time between two new connections to a member with TLS, or in a large fleet to its cluster.
+   */
   constructor(find: FindIdentity, probeIntervalMs: number) {
     this.#findIdentity = find;
     this.#probeIntervalMs = probeIntervalMs;
@@ -174,8 +188,8 @@ export class ConnectionPool {
   }
 
   /**
-   * Whether to probe this member with a new TLS connection now. A handshake costs as much as two calls, and the members of a cluster show the same certificate.
-   * So in a large fleet they are probed in rotation.
+   * Whether to probe this member with a new TLS connection now. A handshake costs as much as two calls, and the members
+   * of a cluster show the same certificate. So in a large fleet they are probed in rotation.
    */
   #isProbeDue({ certificate, group, triedAt }: PooledConnection): boolean {
     const isDue = (since: number, turns: number) => Math.abs(Date.now() - since) >= turns * this.#probeIntervalMs;
@@ -184,7 +198,10 @@ export class ConnectionPool {
     return isDue(group.triedAt, 1) && isDue(triedAt, group.members.size);
   }
 
-  /** Probes one member, and all members of its cluster if TLS fails: what one member refuses, the others probably refuse too. */
+  /**
+   * Probes one member, and all members of its cluster if TLS fails: what one member refuses, the others probably refuse
+   * too.
+   */
   async #probeCluster(open: PooledConnection): Promise<void> {
     const { group } = open;
     group.triedAt = Date.now();
@@ -193,8 +210,8 @@ export class ConnectionPool {
   }
 
   /**
-   * Tries a new TLS connection, and retires the open one if that fails: calls then fail as those of clients do. Otherwise an open connection would outlive a
-   * certificate that no client accepts.
+   * Tries a new TLS connection, and retires the open one if that fails: calls then fail as those of clients do.
+   * Otherwise an open connection would outlive a certificate that no client accepts.
    */
   async #probeMember(open: PooledConnection): Promise<TLSProbeResult['kind'] | undefined> {
     if (open.certificate === undefined) return undefined;
@@ -233,10 +250,15 @@ function grpcTarget({ host, port = clientPort }: Endpoint): string {
   return family === 6 ? `ipv6:[${host}]:${port}` : `ipv4:${host}:${port}`;
 }
 
-/** Limits the response size, for calls that carry no data. The author of an EtcdCluster chooses its image, and so what its members answer. */
+/**
+ * Limits the response size, for calls that carry no data. The author of an EtcdCluster chooses its image, and so what
+ * its members answer.
+ */
 const responseLimitOptions: ClientOptions = { 'grpc.max_receive_message_length': maxMemberResponseBytes };
 
-/** The gRPC channel options for a connection to a member, such as the TLS server name, keepalive and reconnect back-off. */
+/**
+ * The gRPC channel options for a connection to a member, such as the TLS server name, keepalive and reconnect back-off.
+ */
 function channelOptions(serverName: string): ClientOptions {
   return {
     // The client connects to an address, and expects the server name in the certificate and as the authority.

@@ -1,4 +1,5 @@
-// How connections to etcd are secured: by the certificate of this client, and by a password where members ask for no certificate.
+// How connections to etcd are secured: by the certificate of this client, and by a password where members ask for no
+// certificate.
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { EtcdError } from '../errors.ts';
@@ -22,7 +23,10 @@ export interface EtcdCredentials {
   readonly isStandIn?: boolean;
 }
 
-/** Looks up the TLS client certificate, key and CAs for calls to a member, by their Secret. The answer can change: certificates are renewed. */
+/**
+ * Looks up the TLS client certificate, key and CAs for calls to a member, by their Secret. The answer can change:
+ * certificates are renewed.
+ */
 export type FindIdentity = (secret: string) => Promise<ClientIdentity>;
 
 /** A lookup of TLS client certificates that always fails, for tools that only call members without TLS. */
@@ -33,7 +37,10 @@ export const rejectIdentityLookup: FindIdentity = (secret) =>
 export const identityFor = async (find: FindIdentity, { tls }: Endpoint): Promise<ClientIdentity | undefined> =>
   tls === undefined ? undefined : find(tls);
 
-/** The TLS context of an identity. Each of the CAs is trusted, as in Go. OpenSSL would ask for a root, which cert-manager often does not give. */
+/**
+ * The TLS context of an identity. Each of the CAs is trusted, as in Go. OpenSSL would ask for a root, which
+ * cert-manager often does not give.
+ */
 export const secureContextOf = memoizeByObject(
   ({ authorities: ca, certificate: cert, key }: ClientIdentity): SecureContext =>
     createSecureContext({ ca, cert, key, allowPartialTrustChain: true }),

@@ -18,7 +18,10 @@ export const deniedPrefixes: readonly string[] = [
   'compact-hash-check-',
 ];
 
-/** The etcd flags that users cannot set in extraArgs. The form with `experimental-` in front is denied as well, also for `deniedPrefixes`. */
+/**
+ * The etcd flags that users cannot set in extraArgs. The form with `experimental-` in front is denied as well, also for
+ * `deniedPrefixes`.
+ */
 export const deniedArguments: readonly string[] = [
   'name',
   'data-dir',
@@ -57,7 +60,10 @@ export const deniedArguments: readonly string[] = [
 /** The form of a name in extraArgs: an `=` or a blank would add a second argument. */
 export const argumentNamePattern = '^-{0,2}[a-zA-Z0-9][a-zA-Z0-9_-]*$';
 
-/** RE2 expression for the etcd flags that users cannot set in extraArgs. It takes names in lower case, with `-` instead of `_`. */
+/**
+ * RE2 expression for the etcd flags that users cannot set in extraArgs. It takes names in lower case, with `-` instead
+ * of `_`.
+ */
 export const deniedArgumentPattern = `^-*(experimental-)?(${deniedArguments.join('|')}|(${deniedPrefixes.join('|')}).*)$`;
 
 /** The name as etcd knows it: no leading dashes, lower case, `-` instead of `_`. */

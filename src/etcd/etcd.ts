@@ -76,7 +76,10 @@ export interface MemberMetrics {
   readonly active: readonly bigint[];
   /** Number of finished probes for each peer: one every 30 s, and every 5 s after a failure. */
   readonly probes: readonly { readonly peer: bigint; readonly count: number }[];
-  /** X.Y, from `etcdcluster` of /version: the version of the oldest member, as the leader last saw it. Absent until decided. */
+  /**
+   * X.Y, from `etcdcluster` of /version: the version of the oldest member, as the leader last saw it. Absent until
+   * decided.
+   */
   readonly clusterVersion?: string;
   /** Snapshots that this process has written (`etcd_debugging_snap_save_total_duration_seconds_count`). */
   readonly raftSnapshots?: number;
@@ -87,7 +90,10 @@ export interface MemberMetrics {
   readonly compactions?: CompactionCounts;
   /** Bytes that Go has taken from the system (`go_memstats_sys_bytes`). Memory that Go gave back still counts. */
   readonly peakMemory?: number;
-  /** No entry is committed, not even the membership. Normal only for a new member that has not heard from its leader yet. */
+  /**
+   * No entry is committed, not even the membership. Normal only for a new member that has not heard from its leader
+   * yet.
+   */
   readonly hasEmptyLog?: true;
   readonly raft?: RaftMetrics;
 }
@@ -122,11 +128,14 @@ export interface JoinProgress {
   readonly isWaiting: boolean;
   /** The member knows no leader. */
   readonly isLeaderless?: true;
-  /** The member receives or applies a raft snapshot. For a large database that takes minutes, and the member has no data until the end. */
+  /**
+   * The member receives or applies a raft snapshot. For a large database that takes minutes, and the member has no data
+   * until the end.
+   */
   readonly isCopying: boolean;
   /**
-   * Only while it copies, and from 3.6 on: all bytes that its Pod has received over IPv4. In a new Pod nearly all of them are the snapshot, which etcd's
-   * own metrics count only at its end.
+   * Only while it copies, and from 3.6 on: all bytes that its Pod has received over IPv4. In a new Pod nearly all of
+   * them are the snapshot, which etcd's own metrics count only at its end.
    */
   readonly receivedBytes?: number;
 }
@@ -147,7 +156,10 @@ export interface DataHash {
   readonly compactRevision: bigint;
 }
 
-/** Why a running member answers no client. `NoLeader`: after its start, a member serves clients only when there is a leader. */
+/**
+ * Why a running member answers no client. `NoLeader`: after its start, a member serves clients only when there is a
+ * leader.
+ */
 export type UnresponsiveCause = 'Defragmenting' | 'NoLeader';
 
 /** What the metrics of a silent member say. */
@@ -161,9 +173,14 @@ export interface Silence {
 export interface Etcd {
   /** `milliseconds`: a deadline for a member that possibly does not serve clients yet. */
   status(at: Endpoint, milliseconds?: number): Promise<EtcdStatus>;
-  /** The member list. Linearizable: fails without quorum. On 3.4 the list itself is local, so the same member makes a linearizable read first. */
+  /**
+   * The member list. Linearizable: fails without quorum. On 3.4 the list itself is local, so the same member makes a
+   * linearizable read first.
+   */
   members(at: Endpoint, milliseconds?: number): Promise<readonly MemberListEntry[]>;
-  /** Reads status and member list from the HTTP pages that need no user. Fails without quorum, and where peers use TLS. */
+  /**
+   * Reads status and member list from the HTTP pages that need no user. Fails without quorum, and where peers use TLS.
+   */
   withoutUser(at: Endpoint): Promise<UnauthenticatedStatus>;
   /** Returns the new member, and the list that contains it. */
   addLearner(
@@ -177,19 +194,20 @@ export interface Etcd {
   /** `at` must be the leader. */
   moveLeader(at: Endpoint, target: bigint): Promise<void>;
   /**
-   * Reads the whole database, up to this revision (0: the latest one). Meanwhile the member answers no client: about 3 s for each GB. Fails if
-   * the member has compacted the revision, or does not have it yet.
+   * Reads the whole database, up to this revision (0: the latest one). Meanwhile the member answers no client: about
+   * 3 s for each GB. Fails if the member has compacted the revision, or does not have it yet.
    * From 3.5 on, a member keeps the hashes of its last ten compactions since its start, and answers with them at once.
    */
   hashKV(at: Endpoint, revision: bigint, milliseconds?: number): Promise<DataHash>;
   /**
-   * Deletes values that are older than this revision, on all members. Resolves when this member has deleted them from its database, also if
-   * another call came first. `inBackground`: resolves as soon as the member has begun.
+   * Deletes values that are older than this revision, on all members. Resolves when this member has deleted them from
+   * its database, also if another call came first. `inBackground`: resolves as soon as the member has begun.
    */
   compact(at: Endpoint, revision: bigint, inBackground?: boolean): Promise<void>;
   /**
-   * Gives the unused space of the database file back to the disk. Meanwhile the member answers no client: up to 20 s for each GB. Resolves when this is done,
-   * or after some seconds while it goes on. Then `unresponsiveCause` says when it is done.
+   * Gives the unused space of the database file back to the disk. Meanwhile the member answers no client: up to 20 s
+   * for each GB. Resolves when this is done, or after some seconds while it goes on. Then `unresponsiveCause` says when
+   * it is done.
    */
   defragment(at: Endpoint): Promise<void>;
   /** Why a member answers no client, from its metrics listener. Empty if the listener does not answer. */
@@ -197,8 +215,8 @@ export interface Etcd {
   /** Whether the client port accepts a TCP connection. Then a member that does not answer is slow, and not cut off. */
   isPortOpen(at: Endpoint): Promise<boolean>;
   /**
-   * How far a new member has caught up, from its metrics listener. The client port is open before the member serves clients, so calls there wait for their
-   * deadline. Undefined if the listener does not answer.
+   * How far a new member has caught up, from its metrics listener. The client port is open before the member serves
+   * clients, so calls there wait for their deadline. Undefined if the listener does not answer.
    */
   progress(at: Endpoint): Promise<JoinProgress | undefined>;
   /** Ends exactly this alarm. An alarm without a member is another one. */
@@ -206,24 +224,30 @@ export interface Etcd {
   /** From the metrics listener and /version, which can hang with the disk. */
   metrics(at: Endpoint, only?: 'withoutVersion'): Promise<MemberMetrics>;
   /**
-   * Validates and enables a downgrade to X.Y, one minor below. Needs 3.6: on 3.5 the call times out, and the downgrade starts anyway.
-   * If etcd refuses the downgrade, the error has its reason.
+   * Validates and enables a downgrade to X.Y, one minor below. Needs 3.6: on 3.5 the call times out, and the downgrade
+   * starts anyway. If etcd refuses the downgrade, the error has its reason.
    */
   enableDowngrade(at: Endpoint, version: string): Promise<void>;
   /** Succeeds also without a downgrade: read the status again. */
   cancelDowngrade(at: Endpoint): Promise<void>;
-  /** Adds entries to the raft log that change no key and no revision. Stops after two seconds, possibly with fewer entries. */
+  /**
+   * Adds entries to the raft log that change no key and no revision. Stops after two seconds, possibly with fewer
+   * entries.
+   */
   writeEntries(at: Endpoint, entries: number): Promise<void>;
   /** Counts the keys that a CheckPerformance writes. Linearizable. */
   countCheckKeys(at: Endpoint): Promise<number>;
   /** Deletes these keys in small batches. Stops after two seconds, possibly with keys left. */
   deleteCheckKeys(at: Endpoint): Promise<void>;
   /**
-   * Reads the existing entries of these users and roles, and the names of all roles of EtcdUsers. etcd writes each of these reads to its log, so they are not
-   * for every observation.
+   * Reads the existing entries of these users and roles, and the names of all roles of EtcdUsers. etcd writes each of
+   * these reads to its log, so they are not for every observation.
    */
   authentication(at: Endpoint, names: AuthNames): Promise<readonly AuthEntry[]>;
-  /** Adds the entry, or removes it. A new user gets a random password. A permission replaces another one for the same keys. */
+  /**
+   * Adds the entry, or removes it. A new user gets a random password. A permission replaces another one for the same
+   * keys.
+   */
   changeAuthentication(at: Endpoint, entry: AuthEntry, isWanted: boolean): Promise<void>;
   /** `password`: in base64, as Secrets have it. Absent: a random one. */
   setPassword(at: Endpoint, user: string, password?: string | SeededPassword): Promise<void>;

@@ -1,5 +1,6 @@
 // The user's extraArgs under the names that each version has, so that one spec works before and after an upgrade. Pure.
-// etcd does not start with an unknown argument. So the operator leaves out what a version does not have, and reports it.
+// etcd does not start with an unknown argument. So the operator leaves out what a version does not have, and reports
+// it.
 import { normalizeArgumentName, isDeniedArgument } from './denied-arguments.ts';
 import { isVersionAtLeast } from './versions.ts';
 
@@ -14,7 +15,10 @@ export interface ExtraArguments {
   readonly unsupported: readonly string[];
 }
 
-/** Translates the user's extra etcd flags to the flag names and feature gates of one etcd version, and lists the unsupported ones. */
+/**
+ * Translates the user's extra etcd flags to the flag names and feature gates of one etcd version, and lists the
+ * unsupported ones.
+ */
 export function translateExtraArguments(version: string, extra: Readonly<Record<string, string>>): ExtraArguments {
   const args: Record<string, string> = {};
   const renamed: Record<string, string> = {};
@@ -96,7 +100,10 @@ function resolveVersionedArgument(
   return { refusal: `etcd has no "${stem}" before ${experimental ?? plain ?? ''}: left out for ${version}.` };
 }
 
-/** The etcd versions in which a flag appears as `experimental-…`, gets its plain name, and is removed, and its name as a feature gate. */
+/**
+ * The etcd versions in which a flag appears as `experimental-…`, gets its plain name, and is removed, and its name as a
+ * feature gate.
+ */
 interface ArgumentLifecycle {
   readonly experimental?: string;
   readonly plain?: string;
@@ -105,7 +112,10 @@ interface ArgumentLifecycle {
   readonly gate?: string;
 }
 
-/** For each etcd flag that is allowed in extraArgs and differs by version: the versions that introduce, rename or remove it. */
+/**
+ * For each etcd flag that is allowed in extraArgs and differs by version: the versions that introduce, rename or remove
+ * it.
+ */
 export const argumentLifecycles: Readonly<Record<string, ArgumentLifecycle>> = {
   'backend-bbolt-freelist-type': { experimental: '3.4.0', plain: '3.5.0' },
   'bootstrap-defrag-threshold-megabytes': { experimental: '3.5.0', plain: '3.6.0' },

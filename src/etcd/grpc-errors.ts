@@ -1,5 +1,5 @@
-// Converts errors of gRPC and etcd to our codes. The texts of etcd are the same in all versions. Its gRPC codes are not:
-// "not enough started members" has the code UNKNOWN.
+// Converts errors of gRPC and etcd to our codes. The texts of etcd are the same in all versions. Its gRPC codes are
+// not: "not enough started members" has the code UNKNOWN.
 import { status, type ServiceError } from '@grpc/grpc-js';
 import { EtcdError, type EtcdCode, errorMessage } from '../errors.ts';
 import { unhealthyClusterMessage } from './quorum.ts';
@@ -20,7 +20,9 @@ export function toEtcdError(what: string, error: unknown): EtcdError {
 const describeClosedChannel = (text: string): string =>
   text.replace(/^Channel (?:has been shut down|closed before call started)$/, 'the connection has ended');
 
-/** Matches an OpenSSL error text and captures its reason, which stands between numbers and the name of a source file. */
+/**
+ * Matches an OpenSSL error text and captures its reason, which stands between numbers and the name of a source file.
+ */
 const openSSLErrorPattern = /\w+:error:\w+:SSL routines:[^:]*:([^:]*).*/s;
 
 /**
@@ -33,7 +35,10 @@ const stabilizeMessage = (text: string): string =>
     .replace(/^Deadline exceeded after .*$/s, 'no answer within the deadline')
     .replace(/ \(\d{4}-\d\d-\d\dT[\d:.]+Z\)/g, '');
 
-/** Extracts the cause, which gRPC hides in `No connection established. Last error: Error: connect ECONNREFUSED …. Resolution note: `. */
+/**
+ * Extracts the cause, which gRPC hides in `No connection established. Last error: Error: connect ECONNREFUSED ….
+ * Resolution note: `.
+ */
 const unwrapGrpcDetails = (details: string): string =>
   details
     .replace(/^etcdserver: /, '')
@@ -85,8 +90,8 @@ function codeOfMessage(text: string): EtcdCode | undefined {
 }
 
 /**
- * Classifies an error text as ConnectionRefused (nothing listens on the port) or ConnectionEnded (reset, or TLS failure).
- * Undefined otherwise, such as for a lost or disconnected host, which does not answer.
+ * Classifies an error text as ConnectionRefused (nothing listens on the port) or ConnectionEnded (reset, or TLS
+ * failure). Undefined otherwise, such as for a lost or disconnected host, which does not answer.
  */
 function connectionFailureCode(text: string): EtcdCode | undefined {
   if (/\bconnect ECONNREFUSED\b/.test(text)) return 'ConnectionRefused';

@@ -6,7 +6,10 @@ import { Auth } from './gen/rpc_pb.ts';
 import { toEtcdError } from './grpc-errors.ts';
 import { unaryCall } from './wire.ts';
 
-/** The gRPC metadata of a request, with its auth token. `needsLeader`: the request fails at once if the member knows no leader. */
+/**
+ * The gRPC metadata of a request, with its auth token. `needsLeader`: the request fails at once if the member knows no
+ * leader.
+ */
 export function grpcMetadataOf(token: string | undefined, needsLeader: boolean): Metadata {
   const metadata = new Metadata();
   if (token !== undefined) metadata.set('token', token);
@@ -14,7 +17,10 @@ export function grpcMetadataOf(token: string | undefined, needsLeader: boolean):
   return metadata;
 }
 
-/** Logs in and returns the token. Undefined for a wrong password or a user without the role root. A learner accepts no login, but a token from a voter. */
+/**
+ * Logs in and returns the token. Undefined for a wrong password or a user without the role root. A learner accepts no
+ * login, but a token from a voter.
+ */
 export async function logIn(
   member: Client,
   voter: Client | undefined,

@@ -1,5 +1,6 @@
-// Members that ask for no certificate know a client by the token that it gets for a password. A client logs in only after a member has asked
-// for a user, and keeps each token until its member refuses it. Knows no network: the caller sends.
+// Members that ask for no certificate know a client by the token that it gets for a password. A client logs in only
+// after a member has asked for a user, and keeps each token until its member refuses it. Knows no network: the caller
+// sends.
 // Danger avoided: logins in a loop. Each costs etcd a bcrypt and a write to its log.
 import { EtcdError } from '../errors.ts';
 import type { EtcdCredentials } from './credentials.ts';
@@ -58,7 +59,10 @@ export class AuthSession {
     return token !== ended && clusterID === authenticator.clusterID ? token : undefined;
   }
 
-  /** Gets a new token. Logins run one at a time, so calls that wait get the token of the first. Undefined: authentication is off. */
+  /**
+   * Gets a new token. Logins run one at a time, so calls that wait get the token of the first. Undefined:
+   * authentication is off.
+   */
   renew(ended: AuthToken | undefined, authenticator: Authenticator): Promise<AuthToken | undefined> {
     const next = this.#loginQueue.then(
       () => this.newestTokenExcept(ended, authenticator) ?? this.#logIn(authenticator).catch(ignoreAuthOff),
@@ -129,7 +133,10 @@ export class MemberSession {
       this.#session.newestTokenExcept(undefined, authenticator) ?? (await this.#renew(undefined, authenticator));
   }
 
-  /** Sends a request, and logs in if necessary. Repeats it only after a refusal of its token: etcd has then done nothing, so this is safe for every request. */
+  /**
+   * Sends a request, and logs in if necessary. Repeats it only after a refusal of its token: etcd has then done
+   * nothing, so this is safe for every request.
+   */
   async send<T>(authenticator: Authenticator, request: (token: AuthToken | undefined) => Promise<T>): Promise<T> {
     let { token } = this;
     let isRenewed = false;
@@ -152,8 +159,8 @@ export class MemberSession {
   }
 
   /**
-   * Gets a new token, unless the member has just refused one. Early patches of 3.4 accept no token after a raft snapshot, not even for the role check that ends
-   * a login.
+   * Gets a new token, unless the member has just refused one. Early patches of 3.4 accept no token after a raft
+   * snapshot, not even for the role check that ends a login.
    */
   async #renew(ended: AuthToken | undefined, authenticator: Authenticator): Promise<AuthToken | undefined> {
     try {
@@ -168,7 +175,8 @@ export class MemberSession {
 }
 
 /**
- * The errors that mean an invalid token. Up to 3.5, some calls answer with the text of etcd's inner package. With the role root, a client is denied nothing.
+ * The errors that mean an invalid token. Up to 3.5, some calls answer with the text of etcd's inner package. With the
+ * role root, a client is denied nothing.
  */
 const invalidTokenPattern = /invalid auth token|revision (?:of auth store|in header) is old|permission denied/;
 

@@ -41,7 +41,10 @@ function assertExpectedMember(at: Endpoint, local: bigint | undefined): void {
   }
 }
 
-/** Why a member answers no client, from its metrics. All other listeners hang during a defragmentation, and without a leader after the start. */
+/**
+ * Why a member answers no client, from its metrics. All other listeners hang during a defragmentation, and without a
+ * leader after the start.
+ */
 export async function fetchUnresponsiveCause(at: Endpoint, milliseconds: number): Promise<Silence> {
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
   if (isDefragmenting(page)) return { cause: 'Defragmenting' };
@@ -52,8 +55,8 @@ export async function fetchUnresponsiveCause(at: Endpoint, milliseconds: number)
 }
 
 /**
- * Whether the metrics show a running defragmentation. Before 3.4.18, only the count of calls says so. For etcd, a call lasts until the work is done, also if
- * the client has given up.
+ * Whether the metrics show a running defragmentation. Before 3.4.18, only the count of calls says so. For etcd, a call
+ * lasts until the work is done, also if the client has given up.
  */
 function isDefragmenting(metrics: string): boolean {
   const inflight = metricValue(metrics, 'etcd_disk_defrag_inflight');
@@ -79,7 +82,10 @@ export async function fetchJoinProgress(at: Endpoint, milliseconds: number): Pro
 const hasPositiveSample = (metrics: string, name: string): boolean =>
   metricSamples(metrics, name).some(({ value }) => value > 0);
 
-/** Reads from a new member's Prometheus metrics how far it has caught up: the applied entries, and whether it is receiving a snapshot. */
+/**
+ * Reads from a new member's Prometheus metrics how far it has caught up: the applied entries, and whether it is
+ * receiving a snapshot.
+ */
 export function parseJoinProgress(metrics: string): JoinProgress {
   const isCopying =
     hasPositiveSample(metrics, 'etcd_network_snapshot_receive_inflights_total') ||
@@ -94,8 +100,9 @@ export function parseJoinProgress(metrics: string): JoinProgress {
 }
 
 /**
- * Parses etcd's cluster version as X.Y from a member's /version page, such as `{"etcdserver":"3.6.16","etcdcluster":"3.6.0","storage":"3.6.0"}`.
- * Undefined for `not_decided`, which a new cluster answers at first.
+ * Parses etcd's cluster version as X.Y from a member's /version page, such as
+ * `{"etcdserver":"3.6.16","etcdcluster":"3.6.0","storage":"3.6.0"}`. Undefined for `not_decided`, which a new cluster
+ * answers at first.
  */
 export function parseClusterVersion(answer: string): string | undefined {
   const { etcdcluster = '' }: { readonly etcdcluster?: string } = JSON.parse(answer);
@@ -109,11 +116,11 @@ interface ParsedMemberMetrics extends MemberMetrics {
 }
 
 /**
- * Reads the lines `etcd_network_active_peers{Local="<hex>",Remote="<hex>"} <connections>`,
- * `etcd_network_peer_round_trip_time_seconds_count{To="<hex>"} <probes>`,
- * `etcd_debugging_snap_save_total_duration_seconds_count <snapshots>`, `etcd_debugging_mvcc_current_revision <revision>`,
- * `etcd_debugging_mvcc_compact_revision <revision>`, `go_memstats_sys_bytes <bytes>` and
- * `etcd_server_proposals_committed_total <index>`.
+ * Reads the lines `etcd_network_active_peers{Local="<hex>",Remote="<hex>"}
+ * <connections>`, `etcd_network_peer_round_trip_time_seconds_count{To="<hex>"}
+ * <probes>`, `etcd_debugging_snap_save_total_duration_seconds_count <snapshots>`, `etcd_debugging_mvcc_current_revision
+ * <revision>`, `etcd_debugging_mvcc_compact_revision <revision>`, `go_memstats_sys_bytes
+ * <bytes>` and `etcd_server_proposals_committed_total <index>`.
  */
 export function parseMemberMetrics(metrics: string): ParsedMemberMetrics {
   const found = metricSamples(metrics, 'etcd_network_active_peers').flatMap(
@@ -207,7 +214,10 @@ export async function fetchResponse(wanted: PageRequest, milliseconds: number) {
   }
 }
 
-/** The Host header for a member with `host-whitelist`. etcd takes brackets and port off, and compares the rest with that list. */
+/**
+ * The Host header for a member with `host-whitelist`. etcd takes brackets and port off, and compares the rest with that
+ * list.
+ */
 function hostHeaderOf({ allowedHost: name }: Endpoint, port: number): Readonly<Record<string, string>> {
   if (name === undefined) return {};
   return { host: joinHostPort(name, port) };

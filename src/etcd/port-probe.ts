@@ -1,4 +1,5 @@
-// Tells a slow server from a wrong address or a blocked port: the kernel accepts connections also for a process that is busy.
+// Tells a slow server from a wrong address or a blocked port: the kernel accepts connections also for a process that is
+// busy.
 import { once } from 'node:events';
 import { connect } from 'node:net';
 

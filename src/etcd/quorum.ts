@@ -14,8 +14,8 @@ export interface VoterCounts {
 }
 
 /**
- * Whether a learner that has caught up may become a voter. Quorum must then survive the loss of the new voter, or of one more healthy voter. With two voters
- * that is impossible: the step is allowed, and a third voter must follow soon.
+ * Whether a learner that has caught up may become a voter. Quorum must then survive the loss of the new voter, or of
+ * one more healthy voter. With two voters that is impossible: the step is allowed, and a third voter must follow soon.
  */
 export function mayPromote({ voters, healthy }: VoterCounts): boolean {
   const after = { voters: voters + 1, healthy: healthy + 1 };
@@ -33,8 +33,9 @@ export function mayAddLearner({ voters, healthy }: VoterCounts, rule: Connection
 }
 
 /**
- * Whether a voter may be removed. If the voter is down, the others must have quorum. If the voter is healthy, quorum must survive the loss of one more. With
- * one or two voters left that is impossible: the step is allowed while all of them are healthy.
+ * Whether a voter may be removed. If the voter is down, the others must have quorum. If the voter is healthy, quorum
+ * must survive the loss of one more. With one or two voters left that is impossible: the step is allowed while all of
+ * them are healthy.
  */
 export function mayRemoveVoter({ voters, healthy }: VoterCounts, isHealthy: boolean): boolean {
   const after = { voters: voters - 1, healthy: healthy - Number(isHealthy) };

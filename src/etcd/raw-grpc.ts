@@ -1,5 +1,6 @@
-// gRPC on bytes, over the HTTP/2 session of a grpc-js client. grpc-js holds each message whole and twice, and a watch response can have gigabytes.
-// It also needs three times the CPU for a call. A second connection is no option: behind a Service, it could lead to another member or cluster.
+// gRPC on bytes, over the HTTP/2 session of a grpc-js client. grpc-js holds each message whole and twice, and a watch
+// response can have gigabytes. It also needs three times the CPU for a call. A second connection is no option: behind a
+// Service, it could lead to another member or cluster.
 import { randomUUID } from 'node:crypto';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { constants, type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
@@ -51,7 +52,10 @@ export class GrpcStatusError extends Error {
   }
 }
 
-/** The diagnostics channel on which Node.js publishes each new HTTP/2 stream. grpc-js has no other public way to its session. */
+/**
+ * The diagnostics channel on which Node.js publishes each new HTTP/2 stream. grpc-js has no other public way to its
+ * session.
+ */
 const streamCreatedChannel = 'http2.client.stream.created';
 /** The header with a random ID by which our own HTTP/2 stream is recognized, to get the session of grpc-js. */
 const markerHeader = 'x-request-id';
@@ -86,7 +90,10 @@ export class RawGrpcSession implements Disposable {
     session.once('goaway', () => this[Symbol.dispose]());
   }
 
-  /** Opens a watch stream without a request through grpc-js. That reveals the session, and grpc-js keeps sending keepalive pings. */
+  /**
+   * Opens a watch stream without a request through grpc-js. That reveals the session, and grpc-js keeps sending
+   * keepalive pings.
+   */
   static async open(client: Client): Promise<RawGrpcSession> {
     const metadata = new Metadata();
     const { promise, resolve, reject } = Promise.withResolvers<SessionOfCall>();
@@ -113,8 +120,9 @@ export class RawGrpcSession implements Disposable {
   }
 
   /**
-   * Makes one call for each message, all at once, and passes on each response with the index of its request. The first error cancels the other calls.
-   * They share headers, timer, promise and most listeners, which saves a sixth of the CPU for many small calls.
+   * Makes one call for each message, all at once, and passes on each response with the index of its request. The first
+   * error cancels the other calls. They share headers, timer, promise and most listeners, which saves a sixth of the
+   * CPU for many small calls.
    */
   async unaryBatch(
     { messages, ...call }: RawBatch,
@@ -263,7 +271,10 @@ const deadlineError = () => new GrpcStatusError(status.DEADLINE_EXCEEDED, 'no an
 /** The numbers of all gRPC status codes. */
 const statusCodes = Object.values(status).filter((code) => typeof code === 'number');
 
-/** Builds the gRPC error from the trailers of an HTTP/2 stream. UNAVAILABLE if they have no status: the stream was cut off. */
+/**
+ * Builds the gRPC error from the trailers of an HTTP/2 stream. UNAVAILABLE if they have no status: the stream was cut
+ * off.
+ */
 const statusError = (trailers: IncomingHttpHeaders): GrpcStatusError =>
   new GrpcStatusError(
     statusCodes.find((code) => String(code) === trailers['grpc-status']) ?? status.UNAVAILABLE,

@@ -1,4 +1,5 @@
-// The commands of the etcd that replays a history, inside the Pod of a restore. It has two voters: itself, and the agent. Pure.
+// The commands of the etcd that replays a history, inside the Pod of a restore. It has two voters: itself, and the
+// agent. Pure.
 import { peerPort } from './arguments.ts';
 import {
   isolatedPeerURL,
@@ -8,7 +9,10 @@ import {
   type RestoreCommand,
 } from './restore.ts';
 
-/** The raft peer URLs of the temporary etcd that replays the continuous backup, and of the agent that feeds it (`ownURL`). `host`: the loopback address. */
+/**
+ * The raft peer URLs of the temporary etcd that replays the continuous backup, and of the agent that feeds it
+ * (`ownURL`). `host`: the loopback address.
+ */
 export const replayURLs = (host: string) =>
   ({ peerURL: `http://${host}:${peerPort}`, ownURL: `http://${host}:${peerPort + 2}` }) as const;
 
@@ -27,8 +31,9 @@ const { hostname: loopback } = new URL(isolatedPeerURL);
 const { peerURL, ownURL } = replayURLs(loopback);
 
 /**
- * Builds the `snapshot restore` command that creates the data directory of the temporary etcd that replays the continuous backup.
- * It does not bump the revision. That comes after the replay: otherwise each replayed revision would be off.
+ * Builds the `snapshot restore` command that creates the data directory of the temporary etcd that replays the
+ * continuous backup. It does not bump the revision. That comes after the replay: otherwise each replayed revision would
+ * be off.
  */
 export function replayPrepareCommand({ version, folder, copy }: ReplayingMember): RestoreCommand {
   const { args, ...rest } = snapshotRestoreCommand({

@@ -33,8 +33,8 @@ export function toEtcdMember({ ID, name, peerURLs, clientURLs, isLearner }: Memb
 }
 
 /**
- * Reads the debug text of an alarm, `memberID:123 alarm:NOSPACE `. Spaces differ by version, and a member ID of zero is left out.
- * Undefined for other texts, such as `etcdserver: no leader`.
+ * Reads the debug text of an alarm, `memberID:123 alarm:NOSPACE `. Spaces differ by version, and a member ID of zero is
+ * left out. Undefined for other texts, such as `etcdserver: no leader`.
  */
 function parseAlarm(text: string): Alarm | undefined {
   const type = /\balarm:\s*(\w+)/.exec(text)?.[1];

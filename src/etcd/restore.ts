@@ -16,7 +16,10 @@ export interface RestoredMember {
   readonly token: string;
   /** As in the tasks of the agent. */
   readonly folder: string;
-  /** How many revisions to skip, so that clients that watch from an old revision notice the restore. 0: none. Old patches of etcd skip none. */
+  /**
+   * How many revisions to skip, so that clients that watch from an old revision notice the restore. 0: none. Old
+   * patches of etcd skip none.
+   */
   readonly revisionJump: number;
 }
 
@@ -56,7 +59,8 @@ export function snapshotRestoreCommand(member: RestoredMember): RestoreCommand {
 }
 
 /**
- * Whether the restore tool fails unless DNS knows the peer URL. That of 3.4.16 does, that of 3.4.31 does not, and the patches between count as the older one.
+ * Whether the restore tool fails unless DNS knows the peer URL. That of 3.4.16 does, that of 3.4.31 does not, and the
+ * patches between count as the older one.
  */
 export const resolvesPeerURL = (version: string): boolean =>
   minorOf(version) === '3.4' && !isVersionAtLeast(version, '3.4.31');
@@ -73,7 +77,10 @@ interface RestoredOrigin {
   readonly restore?: { readonly revisionJump?: number };
 }
 
-/** Appends to a message the advice to restart watching clients, if the restore's etcd version could not bump the revision as wanted. */
+/**
+ * Appends to a message the advice to restart watching clients, if the restore's etcd version could not bump the
+ * revision as wanted.
+ */
 export const withJumpWarning = (message: string, restored: RestoredOrigin | undefined): string =>
   restored === undefined || supportsRevisionJump(restored.version) || restored.restore?.revisionJump === 0
     ? message
@@ -90,16 +97,20 @@ export const verificationCommand = ({
 export const isolatedServerName = 'localhost';
 
 /**
- * The command that starts etcd on a copy of a member's data after a loss of quorum. This etcd removes all other members from the copy, so it needs none of
- * them. Never for the member's own data: if the others return, two clusters with the same ID serve, and acknowledged writes disappear.
- * The agent has put its certificate into the copy. With authentication, etcd knows the agent only by that.
+ * The command that starts etcd on a copy of a member's data after a loss of quorum. This etcd removes all other members
+ * from the copy, so it needs none of them. Never for the member's own data: if the others return, two clusters with the
+ * same ID serve, and acknowledged writes disappear. The agent has put its certificate into the copy. With
+ * authentication, etcd knows the agent only by that.
  */
 export function forceNewClusterCommand({ name, copy }: { readonly name: string; readonly copy: string }) {
   const { args, variables } = isolatedTLSCommand(name, copy, copy);
   return { args: [...args, '--force-new-cluster'], variables };
 }
 
-/** The command of an isolated etcd that requires client certificates. `identity`: the folder with the certificate of the agent. */
+/**
+ * The command of an isolated etcd that requires client certificates. `identity`: the folder with the certificate of the
+ * agent.
+ */
 export function isolatedTLSCommand(name: string, dataDir: string, identity: string): Omit<RestoreCommand, 'program'> {
   const { args, variables } = isolatedCommand(name, dataDir, 'https:');
   const { authorities, certificate, key } = identityPaths(identity);
@@ -107,7 +118,10 @@ export function isolatedTLSCommand(name: string, dataDir: string, identity: stri
   return { args: [...args, ...secured, '--client-cert-auth'], variables };
 }
 
-/** The command of an etcd on loopback, which no client and no other member can reach. On an empty disk, it does not start. */
+/**
+ * The command of an etcd on loopback, which no client and no other member can reach. On an empty disk, it does not
+ * start.
+ */
 const isolatedCommand = (
   name: string,
   dataDir: string,

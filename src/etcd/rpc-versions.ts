@@ -1,6 +1,7 @@
-// The cluster version that each RPC requires. `MemberCall.sendUnary` enforces this table, and an RPC without a row does not compile. Pure.
-// Danger avoided: a newer member puts a request into the raft log, and each older member panics on that entry, also after a restart.
-// Before you add an RPC or a field of a request, read docs/decisions/0042-calls-across-versions.md.
+// The cluster version that each RPC requires. `MemberCall.sendUnary` enforces this table, and an RPC without a row does
+// not compile. Pure.
+// Danger avoided: a newer member puts a request into the raft log, and each older member panics on that entry, also
+// after a restart. Before you add an RPC or a field of a request, read docs/decisions/0042-calls-across-versions.md.
 import { EtcdError } from '../errors.ts';
 import type { Auth, Cluster, KV, Maintenance } from './gen/rpc_pb.ts';
 import type { Lease, Watch } from './gen/stream_pb.ts';
@@ -60,7 +61,10 @@ const requiredVersions: Readonly<Record<string, ClusterVersion>> = {
 export const isSafeWith34 = ({ localName }: { readonly localName: string }): boolean =>
   requiredVersions[localName] === '3.4';
 
-/** Whether this version panics on an AuthStatus entry. Agents of earlier releases send that to each member with 3.5, whatever the other members run. */
+/**
+ * Whether this version panics on an AuthStatus entry. Agents of earlier releases send that to each member with 3.5,
+ * whatever the other members run.
+ */
 export const panicsOnAuthStatus = (version: string): boolean => !isVersionAtLeast(version, '3.4.31');
 
 /** The request was not sent, because the cluster possibly has a member with etcd 3.4. */

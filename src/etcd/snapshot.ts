@@ -10,7 +10,10 @@ import { serverStream } from './wire.ts';
 
 /** An open stream of a member's database file, with the revision that it must contain, and a way to cancel it. */
 export interface SnapshotStream {
-  /** The revision of the member right before the stream, after a linearizable read. The snapshot must contain this revision. */
+  /**
+   * The revision of the member right before the stream, after a linearizable read. The snapshot must contain this
+   * revision.
+   */
   readonly revision: bigint;
   /** The bytes of the database file, and then their SHA-256. Throws an EtcdError. */
   readonly pieces: AsyncIterable<Buffer>;
@@ -18,13 +21,18 @@ export interface SnapshotStream {
   cancel(): void;
 }
 
-/** Opens the snapshot stream of a member. `behindMs`: how much longer than usual a lagging member can need to catch up. */
+/**
+ * Opens the snapshot stream of a member. `behindMs`: how much longer than usual a lagging member can need to catch up.
+ */
 export type OpenSnapshot = (at: Endpoint, behindMs?: number) => Promise<SnapshotStream>;
 
 /** How long a member gets to catch up with the leader before it streams a snapshot. */
 const catchUpTimeoutMs = 10_000;
 
-/** The gRPC channel option for a flow control window of 1 MiB on snapshot streams: the default of 64 KiB makes the member wait for us. */
+/**
+ * The gRPC channel option for a flow control window of 1 MiB on snapshot streams: the default of 64 KiB makes the
+ * member wait for us.
+ */
 const flowControlOptions = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
 /** Returns the function that opens the snapshot stream of a member. `findIdentity`: for members that need TLS. */
@@ -33,7 +41,10 @@ export const snapshotOpener =
   async (at, behindMs = 0) =>
     openSnapshotStream(at, new EtcdConnection(at, await identityFor(findIdentity, at), flowControlOptions), behindMs);
 
-/** Starts streaming a snapshot from a member, after a linearizable read has ensured that the member has all acknowledged writes. */
+/**
+ * Starts streaming a snapshot from a member, after a linearizable read has ensured that the member has all acknowledged
+ * writes.
+ */
 async function openSnapshotStream(at: Endpoint, connection: EtcdConnection, behindMs: number): Promise<SnapshotStream> {
   try {
     // A follower can lack writes that were acknowledged. So it has to catch up first.

@@ -1,5 +1,5 @@
-// The ticket of a member: the variables that its etcd starts with. The variables that name a cluster matter only on an empty disk:
-// etcd ignores them when it has data. Pure.
+// The ticket of a member: the variables that its etcd starts with. The variables that name a cluster matter only on an
+// empty disk: etcd ignores them when it has data. Pure.
 
 /** The bootstrap settings that a member starts with: initial cluster, cluster state and token. */
 export interface Ticket {
@@ -31,7 +31,8 @@ export function ticketVariables({ state, members, token, options }: Ticket): Rea
 
 /**
  * Bootstrap settings with which a member that has run cannot bootstrap again.
- * With its data, etcd ignores the member list. On an empty disk, etcd refuses to start: otherwise it would use the same IDs and forget acknowledged writes.
+ * With its data, etcd ignores the member list. On an empty disk, etcd refuses to start: otherwise it would use the same
+ * IDs and forget acknowledged writes.
  */
 export function toVoidedTicket(member: Ticket['members'][number], rest: Pick<Ticket, 'token' | 'options'>): Ticket {
   return { state: 'existing', members: [member], ...rest };

@@ -1,7 +1,10 @@
 // The arguments of a member that uses TLS. The names are the same in 3.4 to 3.7, with one exception. Pure.
 import { isVersionAtLeast, minorOf, type Minor } from './versions.ts';
 
-/** The stages of peer TLS on a member. `Ready`: the member has its certificate, and still speaks http with its peers. `On`: only https. */
+/**
+ * The stages of peer TLS on a member. `Ready`: the member has its certificate, and still speaks http with its peers.
+ * `On`: only https.
+ */
 export const peerModes = ['Off', 'Ready', 'On'] as const;
 
 /** The stages of client TLS on a member. `Allow`: http and https on the same port. `Require`: only https. */
@@ -25,7 +28,10 @@ export interface TLSOptions extends MemberTLS {
   readonly peerName: string;
   /** Clients need a certificate. */
   readonly requireCertificate: boolean;
-  /** The file with the certificates that are refused, in the binary form: all versions read it. etcd reads it for each connection. */
+  /**
+   * The file with the certificates that are refused, in the binary form: all versions read it. etcd reads it for each
+   * connection.
+   */
   readonly revocationList?: string | undefined;
   readonly minVersion?: string | undefined;
   readonly cipherSuites?: readonly string[] | undefined;
@@ -56,7 +62,10 @@ const protocolArguments = (version: string, { minVersion, cipherSuites }: TLSOpt
   ...(cipherSuites === undefined ? {} : { 'cipher-suites': cipherSuites.map(cipherNameFor(version)).join() }),
 });
 
-/** Maps a TLS cipher suite to the name that this etcd version accepts. Before 3.4.22, etcd starts only with the shorter names of the ChaCha20 suites. */
+/**
+ * Maps a TLS cipher suite to the name that this etcd version accepts. Before 3.4.22, etcd starts only with the shorter
+ * names of the ChaCha20 suites.
+ */
 const cipherNameFor = (version: string) => (cipher: string) =>
   isVersionAtLeast(version, '3.4.22') ? cipher : cipher.replace(/(_CHACHA20_POLY1305)_SHA256$/, '$1');
 
@@ -94,8 +103,8 @@ function clientArguments({ client, clientFolder, clientAuthorities, requireCerti
 }
 
 /**
- * The option that makes etcd check peers by name only. By default it also compares the address of a peer with DNS. After a new Pod, DNS has the old address for
- * a while, and the other members would refuse this one.
+ * The option that makes etcd check peers by name only. By default it also compares the address of a peer with DNS.
+ * After a new Pod, DNS has the old address for a while, and the other members would refuse this one.
  */
 export function skipPeerSANCheckOptions(version: string): Readonly<Record<string, string>> {
   const minor = minorOf(version);

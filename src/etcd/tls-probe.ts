@@ -1,4 +1,5 @@
-// Probes a member with a new TLS connection. etcd reads its certificate for each new connection, so an open one says nothing about what a new client gets.
+// Probes a member with a new TLS connection. etcd reads its certificate for each new connection, so an open one says
+// nothing about what a new client gets.
 import { get } from 'node:https';
 import { TLSSocket } from 'node:tls';
 import { isNativeError } from 'node:util/types';
@@ -17,7 +18,10 @@ export type TLSProbeResult =
 /** The timeout of a TLS probe of a member. */
 const probeTimeoutMs = 3_000;
 
-/** Opens a new TLS connection and requests /version: in TLS 1.3, a client learns only at its first read that its certificate is refused. */
+/**
+ * Opens a new TLS connection and requests /version: in TLS 1.3, a client learns only at its first read that its
+ * certificate is refused.
+ */
 export function probeTLS(
   { host, port = clientPort, serverName }: Endpoint,
   identity: ClientIdentity,

@@ -16,7 +16,10 @@ export interface Tracing {
 /** Whether this etcd version has OpenTelemetry tracing: from 3.5 on. */
 export const supportsTracing = (version: string): boolean => isVersionAtLeast(version, '3.5.0');
 
-/** The environment variables that turn on OpenTelemetry tracing, under the names that this etcd version has. None for 3.4. */
+/**
+ * The environment variables that turn on OpenTelemetry tracing, under the names that this etcd version has. None for
+ * 3.4.
+ */
 export function tracingVariables(version: string, tracing: Tracing): Readonly<Record<string, string>> {
   const flags = {
     'enable-distributed-tracing': 'true',
@@ -28,5 +31,8 @@ export function tracingVariables(version: string, tracing: Tracing): Readonly<Re
   return toEtcdVariables(translateExtraArguments(version, flags).renamed);
 }
 
-/** The environment variable with the path of the CA by which etcd verifies the OpenTelemetry collector. etcd has no flag for this TLS. */
+/**
+ * The environment variable with the path of the CA by which etcd verifies the OpenTelemetry collector. etcd has no flag
+ * for this TLS.
+ */
 export const collectorCAVariable = 'OTEL_EXPORTER_OTLP_CERTIFICATE';

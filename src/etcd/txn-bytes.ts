@@ -1,5 +1,5 @@
-// Reads and writes the keys and values in etcd's messages without the general codec, which needs several objects for each key.
-// The field numbers are those of proto/rpc.proto.
+// Reads and writes the keys and values in etcd's messages without the general codec, which needs several objects for
+// each key. The field numbers are those of proto/rpc.proto.
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { bytesTag, fieldSize, int64FieldSize, varintTag, type ByteWriter } from './byte-writer.ts';
 
@@ -45,7 +45,10 @@ export function skipField(reader: BinaryReader, tag: number): void {
   else reader.pos += (tag & 7) === 5 ? 4 : 8;
 }
 
-/** Advances a protobuf reader to just behind the wanted tag, skipping other fields. False if there is no such field before `end`. */
+/**
+ * Advances a protobuf reader to just behind the wanted tag, skipping other fields. False if there is no such field
+ * before `end`.
+ */
 export function seekField(reader: BinaryReader, wanted: number, end: number): boolean {
   while (reader.pos < end) {
     const tag = reader.uint32();
@@ -126,7 +129,10 @@ export function* mutationsOf(request: Uint8Array): Generator<KeyMutation> {
   }
 }
 
-/** Decodes key, value and lease of a protobuf PutRequest. Also reads the key of a DeleteRangeRequest, which has the same field number. */
+/**
+ * Decodes key, value and lease of a protobuf PutRequest. Also reads the key of a DeleteRangeRequest, which has the same
+ * field number.
+ */
 function readPutRequest(reader: BinaryReader, end: number): LeasedValue & { readonly key: Uint8Array } {
   const found = { key: noBytes, value: noBytes, lease: 0n };
   while (reader.pos < end) {

@@ -1,5 +1,5 @@
-// What a member says to a client without a user, after somebody has turned authentication on: its health, its metrics, and at the port for
-// peers the membership list.
+// What a member says to a client without a user, after somebody has turned authentication on: its health, its metrics,
+// and at the port for peers the membership list.
 import { EtcdError } from '../errors.ts';
 import { metricLabel, metricValue } from '../values/prometheus.ts';
 import { metricsPort, peerPort } from './arguments.ts';
@@ -25,7 +25,10 @@ export async function fetchUnauthenticatedStatus(at: Endpoint, milliseconds: num
   return { status, members: parseMemberList(list) };
 }
 
-/** Reads the status from the metrics of a member without a leader, where nobody can log in. Throws `error` in every other case. */
+/**
+ * Reads the status from the metrics of a member without a leader, where nobody can log in. Throws `error` in every
+ * other case.
+ */
 export async function statusWithoutLeader(at: Endpoint, error: unknown, milliseconds: number): Promise<EtcdStatus> {
   const { tls, clusterID, memberID, metricsPort: port = metricsPort } = at;
   const { code } = toEtcdError('status', error);

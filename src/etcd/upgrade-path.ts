@@ -1,7 +1,11 @@
-// The versions between the current ones and the target. etcd goes up minor by minor, and down one minor at a time. Pure.
+// The versions between the current ones and the target. etcd goes up minor by minor, and down one minor at a time.
+// Pure.
 import { compareVersions, isVersionAtLeast, minorOf, minors, parseVersion, type Minor } from './versions.ts';
 
-/** The etcd versions that the members must go through, with the target last. Empty if all run the target, undefined if there is no path. */
+/**
+ * The etcd versions that the members must go through, with the target last. Empty if all run the target, undefined if
+ * there is no path.
+ */
 export function upgradePathTo(versions: readonly string[], target: string): readonly string[] | undefined {
   const [lowest, ...others] = [...new Set(versions)].sort(compareVersionStrings);
   if (lowest === undefined) return [];
@@ -26,8 +30,9 @@ function upgradeSteps(lowest: string, others: readonly string[], target: string)
 }
 
 /**
- * The patch at which an upgrade passes through a minor: the newest known one, unless a member already has an older one that can go up. So a new operator with a
- * newer table ends the step that the last one began: no member restarts twice, and no node needs another image for it.
+ * The patch at which an upgrade passes through a minor: the newest known one, unless a member already has an older one
+ * that can go up. So a new operator with a newer table ends the step that the last one began: no member restarts twice,
+ * and no node needs another image for it.
  */
 function intermediatePatch(minor: Minor, versions: readonly string[]): string {
   const { leavesFrom, newest } = minors[minor];

@@ -1,4 +1,5 @@
-// The table of etcd minors that this operator runs, and how they differ. Pure. The names of arguments are in arguments.ts.
+// The table of etcd minors that this operator runs, and how they differ. Pure. The names of arguments are in
+// arguments.ts.
 import type { ConnectionRule } from './quorum.ts';
 
 export interface EtcdVersion {
@@ -17,11 +18,15 @@ interface MinorFacts {
   /** The oldest patch that the operator runs. `olderAre` says what is wrong with earlier ones. */
   readonly oldest: string;
   readonly olderAre: string;
-  /** The oldest patch that can go up to the next minor. Older patches go to the newest patch of their own minor first. */
+  /**
+   * The oldest patch that can go up to the next minor. Older patches go to the newest patch of their own minor first.
+   */
   readonly leavesFrom: string;
   /** The membership list can be linearizable. On 3.4 a member answers its own view. */
   readonly linearizableMemberList: boolean;
-  /** First patch that accepts a learner while a voter is down, see mayAddLearner. Absent: all voters must be connected. */
+  /**
+   * First patch that accepts a learner while a voter is down, see mayAddLearner. Absent: all voters must be connected.
+   */
   readonly learnersByQuorumFrom?: string;
   /** First patch with /livez on the metrics listener. /livez needs no leader. */
   readonly livezFrom: string;
@@ -73,8 +78,8 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
 };
 
 /**
- * The first version that accepts simple tokens after a raft snapshot has turned authentication on, as happens to a new member. Older ones refuse them until
- * they restart, and as the leader they expire no leases (etcd-io/etcd#13206).
+ * The first version that accepts simple tokens after a raft snapshot has turned authentication on, as happens to a new
+ * member. Older ones refuse them until they restart, and as the leader they expire no leases (etcd-io/etcd#13206).
  */
 export const tokensAfterSnapshotFrom = '3.4.19';
 

@@ -1,8 +1,12 @@
 // The authorization bypasses of etcd, and the patches that fix them. Pure.
-// test/contract/etcd/tenants.test.ts checks this table against real etcd, and docs/security.md has a row for each entry.
+// test/contract/etcd/tenants.test.ts checks this table against real etcd, and docs/security.md has a row for each
+// entry.
 import { isVersionAtLeast, minorOf, type Minor } from './versions.ts';
 
-/** For one etcd vulnerability: the first patch of each minor that is not affected. A minor without an entry has no such patch. */
+/**
+ * For one etcd vulnerability: the first patch of each minor that is not affected. A minor without an entry has no such
+ * patch.
+ */
 type FixedPatches = Readonly<Partial<Record<Minor, string>>>;
 
 /** For each authorization bypass of etcd, the first patch of each minor that fixes it. */
@@ -15,9 +19,15 @@ export const fixedIn = {
   PutInTransaction: { '3.4': '3.4.44', '3.5': '3.5.30', '3.6': '3.6.11', '3.7': '3.7.0' },
   /** GHSA-xg4h-6gfc-h4m8: a watch without an end is checked only for its first key. */
   OpenEndedWatch: { '3.5': '3.5.33', '3.6': '3.6.14', '3.7': '3.7.1' },
-  /** Raising the alarm NOSPACE or CORRUPT removes the checks of all requests that go through the raft log, such as changes of users. */
+  /**
+   * Raising the alarm NOSPACE or CORRUPT removes the checks of all requests that go through the raft log, such as
+   * changes of users.
+   */
   AlarmSkipsChecks: { '3.5': '3.5.36', '3.6': '3.6.0', '3.7': '3.7.0' },
-  /** A read with an encoded empty `range_end` is checked for one key, and returns all keys from there on. The decoder of 3.7 drops such a field. */
+  /**
+   * A read with an encoded empty `range_end` is checked for one key, and returns all keys from there on. The decoder of
+   * 3.7 drops such a field.
+   */
   EmptyRangeEnd: { '3.5': '3.5.37', '3.6': '3.6.18', '3.7': '3.7.0' },
 } as const satisfies Record<string, FixedPatches>;
 
@@ -37,5 +47,8 @@ export function isVulnerable(version: string, vulnerability: Vulnerability): boo
   return minorOf(version) !== undefined && (fix === undefined || !isVersionAtLeast(version, fix));
 }
 
-/** The first etcd 3.5 patch that still checks admin rights under the alarm CORRUPT, with which a cutover blocks writes on its source. */
+/**
+ * The first etcd 3.5 patch that still checks admin rights under the alarm CORRUPT, with which a cutover blocks writes
+ * on its source.
+ */
 export const checksRightsWhileCorruptFrom = fixedIn.AlarmSkipsChecks['3.5'];

@@ -1,4 +1,5 @@
-// One gRPC request and its answer, or its stream of answers, with protobuf-es messages over grpc-js. Knows neither etcd nor retries.
+// One gRPC request and its answer, or its stream of answers, with protobuf-es messages over grpc-js. Knows neither etcd
+// nor retries.
 import {
   create,
   fromBinary,
@@ -34,7 +35,9 @@ export function unaryCall<I extends DescMessage, O extends DescMessage>(
   return promise;
 }
 
-/** Opens a server stream. End it with `cancel()`: neither a loop that is left nor a closed client ends it at the server. */
+/**
+ * Opens a server stream. End it with `cancel()`: neither a loop that is left nor a closed client ends it at the server.
+ */
 export function serverStream<I extends DescMessage, O extends DescMessage>(
   client: Client,
   method: DescMethodServerStreaming<I, O>,
@@ -50,8 +53,8 @@ export function serverStream<I extends DescMessage, O extends DescMessage>(
   );
   // The reader gets the error. Without a listener, an error before the first read ends the process.
   stream.on('error', () => undefined);
-  // Asks for the first message now. If a message comes before anybody asks, grpc-js never slows the server down again, and keeps the whole
-  // stream in memory.
+  // Asks for the first message now. If a message comes before anybody asks, grpc-js never slows the server down again,
+  // and keeps the whole stream in memory.
   stream.read(0);
   return stream;
 }

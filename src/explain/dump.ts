@@ -1,4 +1,5 @@
-// A dump: one observation of one cluster, for a bug report or a test. A debug page writes it, and `explain` reads it. Pure.
+// A dump: one observation of one cluster, for a bug report or a test. A debug page writes it, and `explain` reads it.
+// Pure.
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
 import { errorMessage } from '../errors.ts';
@@ -29,7 +30,10 @@ export const dumpOf = (observed: Observed): Dump => ({
   observed,
 });
 
-/** Why `explain` cannot read a dump, and what to do. The message continues a sentence that begins with the name of the file. */
+/**
+ * Why `explain` cannot read a dump, and what to do. The message continues a sentence that begins with the name of the
+ * file.
+ */
 export class DumpError extends Error {
   override readonly name = 'DumpError';
   /** The message can quote the file. */
@@ -60,7 +64,10 @@ function withCurrentDefaults(dump: Dump): Dump {
 const saveDumpAdvice =
   'Save a dump with: curl -fsS "localhost:8082/observed?cluster=NAMESPACE/NAME" > dump.json (docs/explain.md explains how to reach that port).';
 
-/** Parses the JSON of a saved dump of a cluster's observed state. Throws a DumpError that says how to save one if it is no JSON. */
+/**
+ * Parses the JSON of a saved dump of a cluster's observed state. Throws a DumpError that says how to save one if it is
+ * no JSON.
+ */
 function parseDumpJSON(text: string): unknown {
   try {
     return JSON.parse(text);

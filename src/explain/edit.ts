@@ -17,7 +17,10 @@ import { forecast, type Forecast } from './forecast.ts';
 import { explainRules } from './rules.ts';
 import { indented, formatTable } from '../values/table.ts';
 
-/** Describes the changed fields, their effect on the members, and the operator's first step. `edited`: the object as the API server would store it. */
+/**
+ * Describes the changed fields, their effect on the members, and the operator's first step. `edited`: the object as the
+ * API server would store it.
+ */
 export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): string {
   const o = withEdit(before, edited);
   const { namespace, name } = clusterName(o);
@@ -40,7 +43,10 @@ export const withEdit = (o: Observed, { metadata, spec }: EtcdCluster): Observed
   cluster: { ...o.cluster, metadata, spec: withGrownSize(withDefaults(spec), grownSizeOf(o)) },
 });
 
-/** Assumes that healthy members are connected to each other: the operator reads connections only when a change needs them. */
+/**
+ * Assumes that healthy members are connected to each other: the operator reads connections only when a change needs
+ * them.
+ */
 function withConnections(o: Observed, m: ObservedMember): ObservedMember {
   const { answer } = m;
   if (!answer.reachable || answer.activePeers !== undefined || !isHealthy(m)) return m;

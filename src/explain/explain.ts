@@ -33,7 +33,10 @@ export function explain({ operator, at, observed: o }: Dump): string {
   return printableParagraphs([titleLines(o, operator, at), ...sections]);
 }
 
-/** A heading with its lines, or empty without lines. Catches errors: a fault of the operator in one section must not hide the others. */
+/**
+ * A heading with its lines, or empty without lines. Catches errors: a fault of the operator in one section must not
+ * hide the others.
+ */
 function renderSection(heading: string, made: () => readonly string[]): readonly string[] {
   try {
     const lines = made();
@@ -91,11 +94,15 @@ const conditionLines = ({ conditions, membersReady, failuresTolerated }: EtcdClu
   `Members ready: ${membersReady ?? '-'}. Failures tolerated: ${String(failuresTolerated ?? 'unknown')}.`,
 ];
 
-/** The table rows of a condition, one for each line of its message. That of ReadyToSwitch has a line for each obstacle. */
+/**
+ * The table rows of a condition, one for each line of its message. That of ReadyToSwitch has a line for each obstacle.
+ */
 const conditionRows = ({ type, status, reason, message }: Condition): string[][] =>
   message.split('\n').map((line, index) => (index === 0 ? [type, status, reason, line] : ['', '', '', line]));
 
-/** The lines of `explain` with facts that decisions depend on and that no other section has, such as etcd's member list. */
+/**
+ * The lines of `explain` with facts that decisions depend on and that no other section has, such as etcd's member list.
+ */
 const otherFacts = (o: Observed): string[] => [
   o.membership.known
     ? `Membership list: ${o.membership.members.map(formatListedMember).join(', ')}`

@@ -38,7 +38,9 @@ export interface Forecast {
   readonly times: number;
 }
 
-/** Predicts what the spec still does to the members. Undefined where the plan says it all: no change reaches a member. */
+/**
+ * Predicts what the spec still does to the members. Undefined where the plan says it all: no change reaches a member.
+ */
 export function forecast(o: Observed): Forecast | undefined {
   if (specProblems(o).length > 0 || isPaused(o) || isHibernated(o) || !o.membership.known) return undefined;
   const growing = o.members.filter((m) => volumeGrows(o, m));
@@ -87,7 +89,9 @@ const needsChange = (o: Observed, m: ObservedMember): boolean => isOutdated(o, m
 const needsTLSChangeOrMove = (o: Observed, m: ObservedMember): boolean =>
   tlsRestartCount(o, m) > 0 || storageReplacementReason(o, m) !== undefined;
 
-/** How often a member restarts until it uses TLS as the spec asks. `isOutdated` is false until the certificates exist. */
+/**
+ * How often a member restarts until it uses TLS as the spec asks. `isOutdated` is false until the certificates exist.
+ */
 function tlsRestartCount(o: Observed, m: ObservedMember): number {
   const now = currentTLS(m);
   const wanted = wantedTLS(o.cluster.spec);
@@ -97,7 +101,10 @@ function tlsRestartCount(o: Observed, m: ObservedMember): number {
   );
 }
 
-/** Whether a new member replaces this one, because a restart would be an outage, lose data in memory, or keep the wrong volume. */
+/**
+ * Whether a new member replaces this one, because a restart would be an outage, lose data in memory, or keep the wrong
+ * volume.
+ */
 const needsReplacement = (o: Observed, m: ObservedMember): boolean =>
   storageReplacementReason(o, m) !== undefined ||
   (isInMemory(o, m) && needsNewPod(o, m, nextVersionOf(o, m) ?? '')) ||

@@ -29,7 +29,9 @@ export function explainMembers(o: Observed, plan: Plan): string[] {
 /** The headings of the member table of `explain`. */
 const columnHeadings = ['name', 'id', 'role', 'leader', 'healthy', 'pod', 'pvc', 'ticket', 'notes'];
 
-/** One member's row in the table of `explain`: its name, membership, Pod, PVC, bootstrap settings and recorded facts. */
+/**
+ * One member's row in the table of `explain`: its name, membership, Pod, PVC, bootstrap settings and recorded facts.
+ */
 function memberRow(o: Observed, m: ObservedMember, status: MemberStatus | undefined): string[] {
   return [
     m.name,
@@ -50,8 +52,8 @@ const membershipCells = (o: Observed, m: ObservedMember, { role }: Partial<Membe
 ];
 
 /**
- * The table cells id, role, leader and healthy of a standby's member, from the status: the operator does not query such members.
- * The leader cell is a dash, because the replication agent (feeder) is the raft leader.
+ * The table cells id, role, leader and healthy of a standby's member, from the status: the operator does not query such
+ * members. The leader cell is a dash, because the replication agent (feeder) is the raft leader.
  */
 const standbyMembershipCells = ({ id = '-', role, healthy }: Partial<MemberStatus> = {}): string[] => [
   id,
@@ -84,11 +86,17 @@ function formatClaim({ claim, claimGone }: ObservedMember): string {
   return parts.join(', ');
 }
 
-/** The table cell for a member's bootstrap settings (its ticket): the initial cluster state, or that they are voided or missing. */
+/**
+ * The table cell for a member's bootstrap settings (its ticket): the initial cluster state, or that they are voided or
+ * missing.
+ */
 const formatTicket = ({ ticket }: ObservedMember): string =>
   ticket === undefined ? 'none' : ticket.voided ? 'voided' : (ticket.data[ticketKeys.state] ?? 'empty');
 
-/** The table cell that says which durable facts about a member (its latch) are recorded on its PVC. The dump has their values. */
+/**
+ * The table cell that says which durable facts about a member (its latch) are recorded on its PVC. The dump has their
+ * values.
+ */
 function formatLatch({ claimUID, clusterID, memberID, started, version, removed }: Latch): string {
   const parts = [
     ...(claimUID === undefined ? [] : ['place']),
@@ -110,7 +118,10 @@ function problemLines(o: Observed, m: ObservedMember): string[] {
   ];
 }
 
-/** The facts from a member's status response that decisions depend on, such as its lag and its peer connections, as text. */
+/**
+ * The facts from a member's status response that decisions depend on, such as its lag and its peer connections, as
+ * text.
+ */
 function answerFacts(o: Observed, m: ObservedMember): string[] {
   const answer = reachableAnswerOf(m);
   if (answer === undefined) return m.answer.reachable ? ['another member answers at its address'] : [];

@@ -45,7 +45,10 @@ export function explainRules(o: Observed): RulesExplanation {
   };
 }
 
-/** Describes the decision of a planner rule that runs in the background, beside the main plan. Says so if the main plan keeps it from acting. */
+/**
+ * Describes the decision of a planner rule that runs in the background, beside the main plan. Says so if the main plan
+ * keeps it from acting.
+ */
 function explainBackgroundRule(rule: Rule, o: Observed, plan: Plan): string {
   const answer = evaluateRule(rule, o);
   const isAsked = answer?.kind !== 'act' || (plan.reason !== 'Bug' && planBackgroundAct(o, plan) !== undefined);
@@ -80,8 +83,8 @@ function explainRule(rule: Rule, o: Observed, plan: Plan, asked: ReadonlyMap<str
 }
 
 /**
- * Describes the decision of a rule that the planner has evaluated, and names the action that goes first if that is another one.
- * That happens if this rule's action was refused, or if it can wait while anything is refused.
+ * Describes the decision of a rule that the planner has evaluated, and names the action that goes first if that is
+ * another one. That happens if this rule's action was refused, or if it can wait while anything is refused.
  */
 function explainEvaluatedRule(answer: RuleAnswer, o: Observed, plan: Plan): string {
   if (answer?.kind !== 'act' || answer.reason === plan.reason) return formatAnswer(answer);

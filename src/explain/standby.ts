@@ -1,4 +1,5 @@
-// Explains what only a standby has: the state of its feeder, and what an edit does to members that no client uses. Pure.
+// Explains what only a standby has: the state of its feeder, and what an edit does to members that no client uses.
+// Pure.
 import type { FeederState } from '../agent/protocol/feed-task.ts';
 import { formatMemberNames } from '../controllers/cluster/assess/members.ts';
 import { differsFromSpecAt } from '../controllers/cluster/assess/outdated.ts';
@@ -7,7 +8,10 @@ import { isPaused, specProblems } from '../controllers/cluster/assess/wanted.ts'
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { standbySpecChangeCause } from '../controllers/cluster/rules/standby/standby-members.ts';
 
-/** Predicts, as sentences, what a spec edit does to a standby's members: a new seed, restarts, or nothing. Empty if the plan already explains the outcome. */
+/**
+ * Predicts, as sentences, what a spec edit does to a standby's members: a new seed, restarts, or nothing. Empty if the
+ * plan already explains the outcome.
+ */
 export function forecastStandbyEdit(o: Observed): readonly string[] {
   const record = o.cluster.status?.bootstrap;
   if (isSwitching(o)) return ['A switch is at work. The edit reaches the members afterwards.'];

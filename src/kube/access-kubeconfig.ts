@@ -3,7 +3,10 @@
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import type { ApiServerAccess } from './access.ts';
 
-/** The contexts, with their servers, that client-node makes up when there is no kubeconfig. No request to them can succeed. */
+/**
+ * The contexts, with their servers, that client-node makes up when there is no kubeconfig. No request to them can
+ * succeed.
+ */
 const placeholderContexts: Readonly<Record<string, string>> = {
   'loaded-context': 'http://localhost:8080',
   inClusterContext: 'https://undefined:undefined',

@@ -19,8 +19,8 @@ export interface ApiServerAccess {
 }
 
 /**
- * Loads the API server's address and credentials from the file `kubeConfig`. Default: KUBECONFIG, the Pod's ServiceAccount, or the home folder. Throws if there
- * is none.
+ * Loads the API server's address and credentials from the file `kubeConfig`. Default: KUBECONFIG, the Pod's
+ * ServiceAccount, or the home folder. Throws if there is none.
  */
 export async function loadAccess(
   kubeConfig: string | undefined,

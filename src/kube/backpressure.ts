@@ -1,23 +1,36 @@
-// Backpressure from the API server. Slow reads and throttling halve the workers of all queues, and time brings them back.
-// Only reads count as slow: a write can wait for the webhook of one namespace, and a log for one kubelet.
+// Backpressure from the API server. Slow reads and throttling halve the workers of all queues, and time brings them
+// back. Only reads count as slow: a write can wait for the webhook of one namespace, and a log for one kubelet.
 import type { Clock } from './clock.ts';
 import type { Priority } from './queue/priority-queues.ts';
 
-/** From this duration on, a read is slow. A healthy API server answers a read in milliseconds, and a consistent list in 100 ms. */
+/**
+ * From this duration on, a read is slow. A healthy API server answers a read in milliseconds, and a consistent list in
+ * 100 ms.
+ */
 const slowReadMs = 1_000;
 
-/** Least time between two halvings of the workers. Answers that arrive together have one cause, so they halve only once. */
+/**
+ * Least time between two halvings of the workers. Answers that arrive together have one cause, so they halve only once.
+ */
 const minHalvingIntervalMs = 1_000;
 /** The smallest fraction of the workers that backpressure from the API server leaves. */
 const minWorkerFraction = 1 / 8;
 
-/** The time in which the share of reconcile workers grows from zero back to all, after backpressure from the API server has cut it. */
+/**
+ * The time in which the share of reconcile workers grows from zero back to all, after backpressure from the API server
+ * has cut it.
+ */
 const recoveryMs = 20_000;
 
-/** Cap on Retry-After. Shorter than a minute: after a longer gap between two observations, the timers of a cluster begin again. */
+/**
+ * Cap on Retry-After. Shorter than a minute: after a longer gap between two observations, the timers of a cluster begin
+ * again.
+ */
 const maxRetryAfterMs = 30_000;
 
-/** Parses a Retry-After header, default 1 s. The API server sends whole seconds. A proxy can send a date, or nothing. */
+/**
+ * Parses a Retry-After header, default 1 s. The API server sends whole seconds. A proxy can send a date, or nothing.
+ */
 export function retryAfterMs(header: string | undefined): number {
   const seconds = /^\d+$/.test(header ?? '') ? Number(header) : 1;
   return Math.min(maxRetryAfterMs, seconds * 1000);

@@ -1,4 +1,5 @@
-// Bounds the bytes that caches keep for one namespace. A value that does not fit is not cached, so the namespace only costs more requests.
+// Bounds the bytes that caches keep for one namespace. A value that does not fit is not cached, so the namespace only
+// costs more requests.
 import { namespaceOfKey } from '../values/object-key.ts';
 import { estimateHeapBytes } from '../values/size-of.ts';
 
@@ -12,7 +13,10 @@ export interface Cache<V> {
 
 /** Tracks the bytes of each key of one cache against the budget. */
 export interface CacheAccount {
-  /** Reserves bytes for the key, replacing its earlier reservation. False: the namespace has no room, and the key has nothing now. */
+  /**
+   * Reserves bytes for the key, replacing its earlier reservation. False: the namespace has no room, and the key has
+   * nothing now.
+   */
   reserve(key: string, bytes: number): boolean;
   release(key: string): void;
 }

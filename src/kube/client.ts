@@ -92,7 +92,10 @@ export async function createKube(options: KubeOptions): Promise<KubeClient> {
   });
 }
 
-/** What a Kubernetes client shares with those derived from it: connections, known versions, backpressure and list reader. */
+/**
+ * What a Kubernetes client shares with those derived from it: connections, known versions, backpressure and list
+ * reader.
+ */
 interface SharedClientState {
   readonly connection: ApiConnection;
   readonly versions: KnownResourceVersions;
@@ -248,7 +251,10 @@ class Client implements Kube {
     }
   }
 
-  /** Sends a write and records its resourceVersion. After a failure the object has possibly changed, so the next list is consistent. */
+  /**
+   * Sends a write and records its resourceVersion. After a failure the object has possibly changed, so the next list is
+   * consistent.
+   */
   async #write<T extends KubeObject>(verb: Verb, kind: Kind<T>, at: Name, call: CallRequest): Promise<T> {
     try {
       const written = await this.#requestObject(verb, kind, at, call);

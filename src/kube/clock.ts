@@ -1,4 +1,5 @@
-// The time of loops: monotonic milliseconds and timers. Tests replace it, so they do not wait. Not for timestamps in objects.
+// The time of loops: monotonic milliseconds and timers. Tests replace it, so they do not wait. Not for timestamps in
+// objects.
 
 /** Monotonic time and timers, which tests can replace. */
 export interface Clock {

@@ -53,7 +53,10 @@ const refillMs = 60_000;
  */
 const maxQueuedEvents = { Normal: 200, Warning: 400 };
 
-/** A namespace with fewer queued Events than this can exceed the queue limit. So one namespace cannot displace the Events of all others. */
+/**
+ * A namespace with fewer queued Events than this can exceed the queue limit. So one namespace cannot displace the
+ * Events of all others.
+ */
 const fairShareOfQueue = 20;
 
 /** The longest name of a Kubernetes Event that the API server accepts. */
@@ -200,7 +203,10 @@ class QueuedEventRecorder {
     }
   }
 
-  /** A unique Event name, as all Kubernetes components make it: object name and time. `kubectl describe` sorts Events by name, and so by time. */
+  /**
+   * A unique Event name, as all Kubernetes components make it: object name and time. `kubectl describe` sorts Events by
+   * name, and so by time.
+   */
   #newName(about: string): string {
     const time = BigInt(this.#now().getTime()) * 1_000_000n;
     this.#namedAt = time > this.#namedAt ? time : this.#namedAt + 1n;
@@ -244,7 +250,10 @@ function buildEvent(
   };
 }
 
-/** Truncates the text to `maxBytes` of UTF-8, with an ellipsis. The server counts bytes, and the cut must not split a character. */
+/**
+ * Truncates the text to `maxBytes` of UTF-8, with an ellipsis. The server counts bytes, and the cut must not split a
+ * character.
+ */
 export function truncateToBytes(text: string, maxBytes: number): string {
   if (Buffer.byteLength(text) <= maxBytes) return text;
   let kept = '';

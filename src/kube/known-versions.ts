@@ -1,11 +1,14 @@
-// The newest resourceVersion that this process knows of each kind. With it, the API server answers a list from its cache, in milliseconds.
-// Otherwise the API server first asks etcd whether its cache is complete, and only ten times a second. So after any write in the Kubernetes
-// cluster, a list takes up to 100 ms.
+// The newest resourceVersion that this process knows of each kind. With it, the API server answers a list from its
+// cache, in milliseconds. Otherwise the API server first asks etcd whether its cache is complete, and only ten times a
+// second. So after any write in the Kubernetes cluster, a list takes up to 100 ms.
 // Which lists are still consistent: docs/decisions/0022-lists-from-the-cache-of-the-api-server.md
 import { monotonicClock, type Clock } from './clock.ts';
 import type { Resource } from './paths.ts';
 
-/** For one kind: the newest known resourceVersion, and what decides whether a list from the API server's cache is allowed. */
+/**
+ * For one kind: the newest known resourceVersion, and what decides whether a list from the API server's cache is
+ * allowed.
+ */
 interface KindVersions {
   newest: number;
   /** When the last consistent list began. Absent: the next list must be consistent. */
@@ -14,7 +17,10 @@ interface KindVersions {
   isAvoided: boolean;
 }
 
-/** How long cached lists are allowed after a consistent one. So changes of others are missed for at most this time, also if a cache lags far. */
+/**
+ * How long cached lists are allowed after a consistent one. So changes of others are missed for at most this time, also
+ * if a cache lags far.
+ */
 const consistentListValidMs = 10_000;
 
 /** Tracks the newest resourceVersion seen of each kind, so that the API server can answer lists from its cache. */
@@ -51,7 +57,9 @@ export class KnownResourceVersions {
     entry.newest = Math.max(entry.newest, Number(resourceVersion));
   }
 
-  /** Makes the next list of this kind consistent. Needed after a deletion, because its answer has no resourceVersion. */
+  /**
+   * Makes the next list of this kind consistent. Needed after a deletion, because its answer has no resourceVersion.
+   */
   invalidate(kind: Resource): void {
     const entry = this.#entry(kind);
     entry.provenAt = undefined;
@@ -64,7 +72,10 @@ export class KnownResourceVersions {
       Object.assign(entry, { provenAt: undefined, deletions: entry.deletions + 1 });
   }
 
-  /** Stops cached lists of a kind whose cache never reaches the newest version: Kubernetes is older than 1.31, or was restored from a backup. */
+  /**
+   * Stops cached lists of a kind whose cache never reaches the newest version: Kubernetes is older than 1.31, or was
+   * restored from a backup.
+   */
   disableCachedLists(kind: Resource): void {
     this.#entry(kind).isAvoided = true;
   }

@@ -19,8 +19,8 @@ export interface Scope {
 /** The options of a Kubernetes list: scope, consistency, client-side filter and memory limit. */
 export interface ListOptions<T> extends Scope {
   /**
-   * The API server is allowed to answer from its cache. The list then has every change that this process has made, or heard of. It possibly
-   * lacks changes of others in the last milliseconds.
+   * The API server is allowed to answer from its cache. The list then has every change that this process has made, or
+   * heard of. It possibly lacks changes of others in the last milliseconds.
    */
   readonly cached?: boolean;
   /** In a list of all namespaces: those that the API server leaves out. */
@@ -41,7 +41,10 @@ export interface List<T> {
 
 /** One event of a Kubernetes watch. */
 export type WatchEvent<T> =
-  /** Always the first event. From now on the watch misses no change. Without a resourceVersion, it can miss earlier changes. */
+  /**
+   * Always the first event. From now on the watch misses no change. Without a resourceVersion, it can miss earlier
+   * changes.
+   */
   | { readonly type: 'OPEN' }
   | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED'; readonly object: T }
   /** The server reports that it lives, and its current resourceVersion. */
@@ -86,18 +89,21 @@ interface PatchedMeta extends Omit<ObjectMeta, 'labels' | 'annotations'> {
 export type Subresource = 'status' | 'resize';
 
 /**
- * The Kubernetes API. Each call has a deadline and fails with a KubeError. All writes use the field manager `etcd-operator`.
- * A call with a UID or resourceVersion fails with Conflict if the object has another one.
+ * The Kubernetes API. Each call has a deadline and fails with a KubeError. All writes use the field manager
+ * `etcd-operator`. A call with a UID or resourceVersion fails with Conflict if the object has another one.
  */
 export interface Kube {
   get<T extends KubeObject>(kind: Kind<T>, at: Name): Promise<T>;
-  /** By default a consistent list: it contains every write that was answered before. All items have apiVersion and kind. */
+  /**
+   * By default a consistent list: it contains every write that was answered before. All items have apiVersion and kind.
+   */
   list<T extends KubeObject>(kind: Kind<T>, options: ListOptions<NoInfer<T>>): Promise<List<T>>;
   /** POST. Fails with AlreadyExists if the name is taken. */
   create<T extends KubeObject>(kind: Kind<T>, object: T, how?: Pick<Patch, 'dryRun'>): Promise<T>;
   /**
-   * Server-side apply with force. An existing object needs `metadata.uid`: without it, the server would create a new object.
-   * The status subresource checks `metadata.resourceVersion` instead. Fields of an earlier apply that are missing now are removed.
+   * Server-side apply with force. An existing object needs `metadata.uid`: without it, the server would create a new
+   * object. The status subresource checks `metadata.resourceVersion` instead. Fields of an earlier apply that are
+   * missing now are removed.
    */
   apply<T extends KubeObject>(kind: Kind<T>, object: T, subresource?: Subresource): Promise<T>;
   /** JSON merge patch. `metadata.uid` and `metadata.resourceVersion` in the patch are preconditions. */
@@ -105,13 +111,16 @@ export interface Kube {
   /** Deletes the object with exactly this UID, never by force. Fails with NotFound if the object does not exist. */
   delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how?: DeleteOptions): Promise<void>;
   /**
-   * Deletes the Pod with exactly this UID as `kubectl drain` does: only if its disruption budget allows it. The budget counts the
-   * eviction at once. Otherwise the call fails with DisruptionBudget.
+   * Deletes the Pod with exactly this UID as `kubectl drain` does: only if its disruption budget allows it. The budget
+   * counts the eviction at once. Otherwise the call fails with DisruptionBudget.
    */
   evict(at: Name, uid: string, options?: EvictOptions): Promise<void>;
   /** The log of a container, or its last lines, at most 16 KiB. Empty if the container has not started. */
   log(at: Name, container: string, lastLines?: number): Promise<string>;
-  /** Streams changes. Ends normally with the server, after a long silence, or with the signal. Fails with Expired if the resourceVersion is too old. */
+  /**
+   * Streams changes. Ends normally with the server, after a long silence, or with the signal. Fails with Expired if the
+   * resourceVersion is too old.
+   */
   watch<T extends KubeObject>(kind: Kind<T>, options: WatchOptions): AsyncIterable<WatchEvent<T>>;
 }
 

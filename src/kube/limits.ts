@@ -1,5 +1,5 @@
-// How much of the memory of a replica one namespace can use. All limits grow with the memory limit, so one setting raises them. Pure.
-// They are listed in docs/limits.md.
+// How much of the memory of a replica one namespace can use. All limits grow with the memory limit, so one setting
+// raises them. Pure. They are listed in docs/limits.md.
 import { MiB } from '../values/size-of.ts';
 
 /** What one namespace can use of a replica's memory. */
@@ -34,5 +34,8 @@ export const namespaceLimitsFor = (memoryBytes: number): NamespaceLimits => ({
 /** Per-namespace limits that are all infinite. */
 export const unlimited = namespaceLimitsFor(Infinity);
 
-/** Limit for a list of the objects of one kind with the label of one cluster. Nine Pods with the largest CAs take 2.5 MiB. */
+/**
+ * Limit for a list of the objects of one kind with the label of one cluster. Nine Pods with the largest CAs take
+ * 2.5 MiB.
+ */
 export const maxClusterListBytes = 4 * MiB;

@@ -1,4 +1,5 @@
-// Reads list responses within the memory limits. It remembers large lists: each attempt also costs the API server the whole list.
+// Reads list responses within the memory limits. It remembers large lists: each attempt also costs the API server the
+// whole list.
 import { KubeError } from '../errors.ts';
 import { formatMiB, MiB, estimateHeapBytes } from '../values/size-of.ts';
 import type { Clock } from './clock.ts';
@@ -62,7 +63,10 @@ export class ListReader {
     return ({ metadata = {} }, bytes) => this.#sizes.note(kind, metadata, bytes);
   }
 
-  /** Starts a list, and resolves when the request can be sent. Both this and `page` throw a KubeError with the code TooLarge. */
+  /**
+   * Starts a list, and resolves when the request can be sent. Both this and `page` throw a KubeError with the code
+   * TooLarge.
+   */
   async begin<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<PagedList<T>> {
     const { where = () => true, brief = (item) => item, maxBytes = this.#maxKeptBytes(kind) } = options;
     // Clusters of several namespaces send the same list of EtcdUsers. A refusal for one must not count for the others.
@@ -105,7 +109,9 @@ export class ListReader {
     return bytes;
   }
 
-  /** Waits for the memory budget if the list is known to be large. Throws if the list was refused, also during the wait. */
+  /**
+   * Waits for the memory budget if the list is known to be large. Throws if the list was refused, also during the wait.
+   */
   async #waitIfLarge(key: string, watchedBytes: number): Promise<void> {
     const bytes = this.#recall(key)?.bytes ?? watchedBytes;
     if (bytes > largeResponseBytes) await currentReconcileMemory()?.expect(bytes);
@@ -121,7 +127,10 @@ export class ListReader {
     return large;
   }
 
-  /** Remembers the largest size seen: concurrent lists must not hide the size or the refusal of the one that got furthest. */
+  /**
+   * Remembers the largest size seen: concurrent lists must not hide the size or the refusal of the one that got
+   * furthest.
+   */
   #remember(key: string, next: Omit<LargeList, 'until'>): void {
     const known = this.#large.get(key);
     if (known === undefined || known.bytes <= next.bytes)

@@ -1,4 +1,5 @@
-// Splits the answer to a list into its items while it arrives, so the answer is never in memory as a whole. JSON.parse checks each part. Pure.
+// Splits the answer to a list into its items while it arrives, so the answer is never in memory as a whole. JSON.parse
+// checks each part. Pure.
 
 /** The byte of a double quote in JSON. */
 const quote = 0x22;

@@ -1,5 +1,6 @@
-// Bounds what the running reconciles of one namespace hold in memory. A reconcile counts each answer until it ends. While the namespace is above its budget,
-// only one of its large reconciles reads on, and the others wait for it. Small ones never wait, so repairs go on.
+// Bounds what the running reconciles of one namespace hold in memory. A reconcile counts each answer until it ends.
+// While the namespace is above its budget, only one of its large reconciles reads on, and the others wait for it. Small
+// ones never wait, so repairs go on.
 import { KubeError } from '../errors.ts';
 import type { Clock } from './clock.ts';
 
@@ -14,10 +15,16 @@ export interface ReconcileMemory {
   release(): void;
 }
 
-/** The bytes that a reconcile can read without waiting for its namespace's memory budget. A cluster of three members needs about a third of this. */
+/**
+ * The bytes that a reconcile can read without waiting for its namespace's memory budget. A cluster of three members
+ * needs about a third of this.
+ */
 const smallReconcileBytes = 256 * 1024;
 
-/** The longest time that a reconcile waits for room in its namespace's memory budget. Below the deadline of the request during which it waits. */
+/**
+ * The longest time that a reconcile waits for room in its namespace's memory budget. Below the deadline of the request
+ * during which it waits.
+ */
 const maxWaitMs = 8_000;
 
 /** The bytes that one reconcile has read, and whether it has ended. */

@@ -1,5 +1,5 @@
-// Counts the requests of one reconcile to Kubernetes and etcd. The clients count for the reconcile that they run in, so no read and no step needs to know of
-// it.
+// Counts the requests of one reconcile to Kubernetes and etcd. The clients count for the reconcile that they run in, so
+// no read and no step needs to know of it.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { monotonicClock } from './clock.ts';
 import type { ReconcileMemory } from './reconcile-budget.ts';
@@ -35,7 +35,10 @@ export const runWithRequestCounts = <T>(counts: RequestCounts, pass: () => T): T
 /** The memory accounting of the reconcile that the caller runs in. */
 export const currentReconcileMemory = (): ReconcileMemory | undefined => currentCounts.getStore()?.memory;
 
-/** Sends a request, and counts it for the current reconcile. `isForKubelet`: the API server only passes it on, and one node makes it slow. */
+/**
+ * Sends a request, and counts it for the current reconcile. `isForKubelet`: the API server only passes it on, and one
+ * node makes it slow.
+ */
 export async function countKubeRequest<T>(send: () => Promise<T>, isForKubelet: boolean): Promise<T> {
   const spending = currentCounts.getStore() ?? newRequestCounts();
   spending.kubeRequests += 1;

@@ -34,7 +34,10 @@ export interface ApiCall {
   readonly signal?: AbortSignal;
 }
 
-/** Idle timeout of pooled connections. The API server closes them after 90 s. We are earlier, so that a write hardly ever meets a closing one. */
+/**
+ * Idle timeout of pooled connections. The API server closes them after 90 s. We are earlier, so that a write hardly
+ * ever meets a closing one.
+ */
 const idleConnectionMs = 45_000;
 
 /** Timeout of the probes that follow a Forbidden, to see whether the server is starting. */
@@ -79,7 +82,10 @@ export class ApiConnection {
     return body;
   }
 
-  /** Sends the request and returns a successful answer with an open body. The caller must read it to the end, or destroy it. */
+  /**
+   * Sends the request and returns a successful answer with an open body. The caller must read it to the end, or destroy
+   * it.
+   */
   async stream(call: ApiCall): Promise<IncomingMessage> {
     using limit = new CallDeadline(call);
     const answer = await this.#open(call, limit.signal);
@@ -152,7 +158,8 @@ export class ApiConnection {
       });
       asking.on('error', (error) => {
         if (answered) return;
-        // The server closed the connection at the moment when we used it. A read can be repeated. A write possibly happened.
+        // The server closed the connection at the moment when we used it. A read can be repeated. A write possibly
+        // happened.
         const again = asking.reusedSocket && options.method === 'GET' && options.signal?.aborted !== true;
         if (again) resolve(this.#request(options, body));
         else reject(error);

@@ -1,5 +1,5 @@
-// Tells a missing permission from an API server that starts. Such a server refuses requests until it has read its roles: mostly for a moment,
-// and for minutes with many RoleBindings.
+// Tells a missing permission from an API server that starts. Such a server refuses requests until it has read its
+// roles: mostly for a moment, and for minutes with many RoleBindings.
 import { KubeError } from '../errors.ts';
 import type { Clock } from './clock.ts';
 
@@ -9,7 +9,10 @@ export interface ProbeResponse {
   readonly text: string;
 }
 
-/** The longest time for which Forbidden is blamed on a starting API server. A server can stay unready for other causes, and still serve. */
+/**
+ * The longest time for which Forbidden is blamed on a starting API server. A server can stay unready for other causes,
+ * and still serve.
+ */
 const maxStartupMs = 300_000;
 
 /** Detects that a Forbidden comes from an API server that is still starting. */
@@ -43,7 +46,10 @@ export class StartupDetector {
   }
 }
 
-/** Whether the answers of /api and /readyz show a starting server. Kubernetes allows both to each user, by roles. /readyz lists the checks that fail. */
+/**
+ * Whether the answers of /api and /readyz show a starting server. Kubernetes allows both to each user, by roles.
+ * /readyz lists the checks that fail.
+ */
 const looksStarting = (api: ProbeResponse, ready: ProbeResponse): boolean =>
   /\[-\](informer-sync|poststarthook)/.test(ready.text) ||
   [api, ready].every(({ status, text }) => status === 403 && text.includes('cannot get path'));

@@ -1,4 +1,5 @@
-// Converts refusals of the API server and broken connections to KubeErrors, with the request and the text of the server.
+// Converts refusals of the API server and broken connections to KubeErrors, with the request and the text of the
+// server.
 import { KubeError, type KubeCode, errorMessage } from '../errors.ts';
 import { tryParseJSON } from '../values/json.ts';
 
@@ -31,7 +32,10 @@ export function kubeErrorFromWatch(what: string, object: unknown): KubeError {
   return kubeErrorFromResponse(what, parseStatus(body).code ?? 500, body);
 }
 
-/** The error for a request without a complete answer. The reason of a fired signal explains more than the error that followed. */
+/**
+ * The error for a request without a complete answer. The reason of a fired signal explains more than the error that
+ * followed.
+ */
 export function kubeErrorFromTransport(what: string, where: string, error: unknown, signal: AbortSignal): KubeError {
   if (error instanceof KubeError) return error;
   const reason: unknown = signal.aborted ? signal.reason : error;
@@ -45,7 +49,10 @@ function errorText(error: unknown): string {
   return errorMessage(error);
 }
 
-/** The entries of a Kubernetes Status's `details.causes` that are about a PodDisruptionBudget. Only these name the budget and its counts. */
+/**
+ * The entries of a Kubernetes Status's `details.causes` that are about a PodDisruptionBudget. Only these name the
+ * budget and its counts.
+ */
 const budgetCauses = ({ details }: Status): readonly Cause[] =>
   (details?.causes ?? []).filter(({ reason }) => reason === 'DisruptionBudget');
 
@@ -88,7 +95,10 @@ const isFailedPrecondition = ({ details, message }: Status): boolean =>
 /** Whether a cause in a Kubernetes API error says that the requested resourceVersion is ahead of the API server's. */
 const isResourceVersionTooLarge = ({ reason }: Cause): boolean => reason === 'ResourceVersionTooLarge';
 
-/** The texts by which lasting API server errors with HTTP 500 are recognized: an unknown field or wrong type in an apply, or an eviction with two budgets. */
+/**
+ * The texts by which lasting API server errors with HTTP 500 are recognized: an unknown field or wrong type in an
+ * apply, or an eviction with two budgets.
+ */
 const permanentErrorMessages = ['failed to create typed patch object', 'more than one PodDisruptionBudget'];
 
 /** Parses the body of an error response as a Kubernetes Status. Empty if it is no JSON object. */

@@ -62,7 +62,10 @@ async function* tapChunks(chunks: AsyncIterable<Uint8Array>, onChunk: () => void
   }
 }
 
-/** Decoded lines without newline and without empty lines. Chunks can end anywhere, also within a character. Text after the last newline is dropped. */
+/**
+ * Decoded lines without newline and without empty lines. Chunks can end anywhere, also within a character. Text after
+ * the last newline is dropped.
+ */
 export async function* splitLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   // Decoded at once: V8 frees buffers that have waited for their line only after 64 MB.
   const decoder = new StringDecoder();

@@ -1,5 +1,6 @@
-// How many bytes the objects of one kind take in each namespace, as the API server sends them to watches without a selector. So the operator
-// knows that a list is too large without asking for it. A sum can be too low while a watch begins.
+// How many bytes the objects of one kind take in each namespace, as the API server sends them to watches without a
+// selector. So the operator knows that a list is too large without asking for it. A sum can be too low while a watch
+// begins.
 import type { Scope } from './kube.ts';
 
 /** Anything that has the name of a Kubernetes kind. */

@@ -25,7 +25,9 @@ export interface WatcherOptions {
   readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: WatchChangeType) => void;
   /** A broken watch is open again. Changes of this kind were possibly missed. */
   readonly onGap: (kind: Kind<KubeObject>) => void;
-  /** A watch broke, and will be opened again. For an optional watch that is forbidden, called once until it is allowed. */
+  /**
+   * A watch broke, and will be opened again. For an optional watch that is forbidden, called once until it is allowed.
+   */
   readonly onError?: (kind: Kind<KubeObject>, error: unknown) => void;
   readonly random?: () => number;
 }
@@ -47,7 +49,10 @@ interface WatchState extends WatchTarget {
   broken: boolean;
   /** Where the next watch continues. Absent: at the start. */
   resourceVersion: string | undefined;
-  /** The watch began at the start, and has only reported objects that exist. Their versions have no order, and more can follow. */
+  /**
+   * The watch began at the start, and has only reported objects that exist. Their versions have no order, and more can
+   * follow.
+   */
   isListing: boolean;
   failures: number;
   /** The last failures that were all refusals. */
@@ -96,7 +101,10 @@ export class Watcher {
     return this.#watches.find(({ optional, denied }) => optional !== true && denied !== undefined)?.denied;
   }
 
-  /** When the watch of this kind that has been silent longest had its last event, on the clock. Undefined if one had none. */
+  /**
+   * When the watch of this kind that has been silent longest had its last event, on the clock. Undefined if one had
+   * none.
+   */
   lastHeard(kind: Kind<KubeObject>): number | undefined {
     const times = this.#watches.filter((watch) => watch.kind === kind).map(({ lastActivityAt }) => lastActivityAt);
     return times.reduce((a, b) => (a === undefined || b === undefined ? undefined : Math.min(a, b)));
@@ -108,7 +116,8 @@ export class Watcher {
       const openedAt = clock.now();
       try {
         await this.#watchOnce(watch, signal);
-        // The server ends each watch after minutes. Without this delay, a watch that ends at once would make a busy loop.
+        // The server ends each watch after minutes. Without this delay, a watch that ends at once would make a busy
+        // loop.
         if (clock.now() - openedAt >= watchBackOff.firstMs) continue;
       } catch (error) {
         if (this.#noteFailure(watch, error)) onError?.(watch.kind, error);
@@ -160,7 +169,10 @@ export class Watcher {
   }
 }
 
-/** Whether this is the kubelet's deletion of a Pod with a grace period of 0 s. DELETED follows within milliseconds, and only that changes something. */
+/**
+ * Whether this is the kubelet's deletion of a Pod with a grace period of 0 s. DELETED follows within milliseconds, and
+ * only that changes something.
+ */
 const isFinalUpdateBeforeDeletion = ({
   type,
   object: { metadata },

@@ -1,4 +1,5 @@
-// CA rotation, one step at a time: members first trust the next CA, then it issues certificates, and later they drop the former one. Pure.
+// CA rotation, one step at a time: members first trust the next CA, then it issues certificates, and later they drop
+// the former one. Pure.
 // Danger avoided: members whose certificates come from a CA that other members do not trust. They refuse each other.
 import type { CertificateFacts } from './certificate.ts';
 
@@ -27,7 +28,10 @@ export interface CARotationInputs {
   readonly isFormerInUse: boolean;
 }
 
-/** `Prepare`: create the next CA. `Switch`: the next CA issues certificates now. `Forget`: no longer trust the former CAs. */
+/**
+ * `Prepare`: create the next CA. `Switch`: the next CA issues certificates now. `Forget`: no longer trust the former
+ * CAs.
+ */
 export type CARotationStep = 'Prepare' | 'Switch' | 'Forget';
 
 /** Certificates are valid from this long before they are created: the clocks of nodes differ. */

@@ -24,7 +24,10 @@ export interface CertificateFacts {
   readonly endsAt: number;
 }
 
-/** The public summary of the first certificate in a PEM text: a chain begins with the leaf. Undefined if the text has no certificate. */
+/**
+ * The public summary of the first certificate in a PEM text: a chain begins with the leaf. Undefined if the text has no
+ * certificate.
+ */
 export const certificateFacts = (pem: string): CertificateFacts | undefined => parseCertificateBundle(pem)[0];
 
 /** The facts of all certificates of a PEM bundle. Other parts, such as comments, are left out. */
@@ -35,7 +38,10 @@ export const parseCertificateBundle = (pem: string): readonly CertificateFacts[]
 export const splitPEMCertificates = (pem: string): readonly string[] =>
   (pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((block) => `${block}\n`);
 
-/** Whether the certificate is valid for this host name. As in most clients the common name is ignored, and as in Go partial wildcards (`a*`) do not match. */
+/**
+ * Whether the certificate is valid for this host name. As in most clients the common name is ignored, and as in Go
+ * partial wildcards (`a*`) do not match.
+ */
 export const isValidForHost = (certificate: string, name: string): boolean =>
   tryParseCertificate(certificate)?.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined;
 
@@ -52,7 +58,10 @@ export function isSignedByCA(certificate: string, authority: string): boolean {
   return leaf !== undefined && issuer !== undefined && isIssuedBy(leaf, issuer);
 }
 
-/** Normalizes a CA's certificate and key to the PEM that `issue.ts` needs. Undefined if it is no root CA, has no P-256 key, or is one that etcd refuses. */
+/**
+ * Normalizes a CA's certificate and key to the PEM that `issue.ts` needs. Undefined if it is no root CA, has no P-256
+ * key, or is one that etcd refuses.
+ */
 export function toUsableCA({ certificate, key }: KeyPair): KeyPair | undefined {
   const found = new X509Certificate(certificate);
   const { asymmetricKeyDetails } = found.publicKey;

@@ -1,5 +1,5 @@
-// Builds and validates chains from the certificate of a server to a CA that clients trust. Both Go and OpenSSL must accept each link. The CA need not be a
-// root: cert-manager often gives only the CA that issues. Pure.
+// Builds and validates chains from the certificate of a server to a CA that clients trust. Both Go and OpenSSL must
+// accept each link. The CA need not be a root: cert-manager often gives only the CA that issues. Pure.
 import type { X509Certificate } from 'node:crypto';
 import { rfc3339 } from '../values/time.ts';
 import { oidOf, derChildrenOf, type DERElement } from './der.ts';
@@ -11,10 +11,16 @@ export type CertificateChain = readonly X509Certificate[];
 
 /** A limit on the length of a chain. No real CA has so many levels. */
 const maxChainLength = 8;
-/** The number of candidate certificate chains at which the search stops: CAs that have all signed each other would give more than the operator has time for. */
+/**
+ * The number of candidate certificate chains at which the search stops: CAs that have all signed each other would give
+ * more than the operator has time for.
+ */
 const maxChains = 64;
 
-/** Builds the certificate chains from the leaf through its issuers, shorter ones first, also incomplete ones. Limited by `maxChains` and `maxChainLength`. */
+/**
+ * Builds the certificate chains from the leaf through its issuers, shorter ones first, also incomplete ones. Limited by
+ * `maxChains` and `maxChainLength`.
+ */
 export function chainsFrom(leaf: X509Certificate, others: readonly X509Certificate[]): readonly CertificateChain[] {
   const unique = [...new Map(others.map((each) => [each.fingerprint256, each])).values()];
   const chains: CertificateChain[] = [[leaf]];
@@ -63,10 +69,16 @@ function validityProblem({ validFrom, validTo }: X509Certificate, now: number): 
   return Date.parse(validTo) > now ? undefined : 'has expired';
 }
 
-/** Matches the OIDs of the accepted signature algorithms: RSA with PSS, SHA-256, SHA-384 or SHA-512, ECDSA with these three hashes, and Ed25519. */
+/**
+ * Matches the OIDs of the accepted signature algorithms: RSA with PSS, SHA-256, SHA-384 or SHA-512, ECDSA with these
+ * three hashes, and Ed25519.
+ */
 const acceptedSignatureOIDs = /^(?:1\.2\.840\.113549\.1\.1\.1[0-3]|1\.2\.840\.10045\.4\.3\.[2-4]|1\.3\.101\.112)$/;
 
-/** Why clients refuse a certificate's public key or signature algorithm, or undefined. The signature check is optional: nobody checks that of a trusted CA. */
+/**
+ * Why clients refuse a certificate's public key or signature algorithm, or undefined. The signature check is optional:
+ * nobody checks that of a trusted CA.
+ */
 function weakCryptoProblem(certificate: X509Certificate, isSignatureChecked: boolean): string | undefined {
   const why = publicKeyProblem(certificate);
   if (why !== undefined) return `has ${why}. Use RSA with 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519`;
@@ -85,7 +97,10 @@ function signatureProblem(certificate: X509Certificate): string | undefined {
 
 /** The ASN.1 object identifier of the signature algorithm RSASSA-PSS. */
 const rsaPSSOID = '1.2.840.113549.1.1.10';
-/** The OIDs of SHA-256, SHA-384 and SHA-512 by RSA-PSS salt length, which is the length of their digest in bytes, as hexadecimal. */
+/**
+ * The OIDs of SHA-256, SHA-384 and SHA-512 by RSA-PSS salt length, which is the length of their digest in bytes, as
+ * hexadecimal.
+ */
 const hashOIDBySaltLength: Readonly<Record<string, string>> = {
   '20': '2.16.840.1.101.3.4.2.1',
   '30': '2.16.840.1.101.3.4.2.2',
@@ -93,7 +108,8 @@ const hashOIDBySaltLength: Readonly<Record<string, string>> = {
 };
 
 /**
- * Whether Go accepts these RSA-PSS parameters: one hash for message and mask, and a salt of its length. OpenSSL before 3.1 takes the longest salt by default.
+ * Whether Go accepts these RSA-PSS parameters: one hash for message and mask, and a salt of its length. OpenSSL before
+ * 3.1 takes the longest salt by default.
  */
 function isGoCompatiblePSS(parameters: DERElement | undefined): boolean {
   const [hash, mask, salt] = [0xa0, 0xa1, 0xa2].map(
@@ -113,15 +129,17 @@ function publicKeyProblem({ publicKey }: X509Certificate): string | undefined {
   return ['prime256v1', 'secp384r1', 'secp521r1', 'ed25519'].includes(kind) ? undefined : `a key of type ${kind}`;
 }
 
-/** The extensions that may be critical: those that this file reads, revocation lists, policies, and extended key usages. */
+/**
+ * The extensions that may be critical: those that this file reads, revocation lists, policies, and extended key usages.
+ */
 const understoodExtensionOIDs = [
   ...Object.values(extensionIDs),
   ...[31, 32, 33, 36, 37, 54].map((n) => `2.5.29.${String(n)}`),
 ];
 
 /**
- * Why the extended key usage or an unknown critical extension rules out server use. A certificate without any extended key usage is for everything. Those of a
- * CA limit all below it.
+ * Why the extended key usage or an unknown critical extension rules out server use. A certificate without any extended
+ * key usage is for everything. Those of a CA limit all below it.
  */
 export function serverUsageProblem(certificate: X509Certificate): string | undefined {
   const usages: readonly string[] | undefined = certificate.keyUsage;
@@ -143,7 +161,9 @@ function hasUsage(certificate: X509Certificate, bits: number): boolean {
   return usage === undefined || ((usage.content[1] ?? 0) & bits) !== 0;
 }
 
-/** The error text if a leaf certificate's key usage allows neither signatures nor a key exchange. Otherwise undefined. */
+/**
+ * The error text if a leaf certificate's key usage allows neither signatures nor a key exchange. Otherwise undefined.
+ */
 const leafKeyUsageProblem = (leaf: X509Certificate): string | undefined =>
   hasUsage(leaf, signsOrExchangesKeys) ? undefined : 'lacks the key usage "digital signature"';
 
@@ -184,7 +204,10 @@ function constraintTypeProblem(certificate: X509Certificate): string | undefined
     : undefined;
 }
 
-/** Which name of the leaf violates the CA's name constraints. One such name invalidates the certificate for all its names. */
+/**
+ * Which name of the leaf violates the CA's name constraints. One such name invalidates the certificate for all its
+ * names.
+ */
 function nameConstraintProblem(issuer: X509Certificate, [leaf]: CertificateChain): string | undefined {
   const lists = derChildrenOf(findExtension(issuer, 'nameConstraints'));
   const listed = (list: number, { tag }: DERElement) =>
@@ -205,7 +228,10 @@ function nameConstraintProblem(issuer: X509Certificate, [leaf]: CertificateChain
   return `does not allow ${name} in tls.crt (name constraints)`;
 }
 
-/** Whether a certificate's DNS name or IP address is within an X.509 name constraint. `range`: a domain, or an address with its mask. */
+/**
+ * Whether a certificate's DNS name or IP address is within an X.509 name constraint. `range`: a domain, or an address
+ * with its mask.
+ */
 function matchesNameConstraint({ tag, content: name }: DERElement, range: Buffer): boolean {
   if (tag === ipAddress) {
     const differs = (byte: number, i: number) => ((byte ^ range.readUInt8(i)) & range.readUInt8(name.length + i)) !== 0;

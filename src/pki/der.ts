@@ -5,7 +5,10 @@ export interface DERElement {
   readonly content: Buffer;
 }
 
-/** Parses consecutive ASN.1 DER elements. Empty if bytes are left over, an element is truncated, or a length is not minimally encoded. */
+/**
+ * Parses consecutive ASN.1 DER elements. Empty if bytes are left over, an element is truncated, or a length is not
+ * minimally encoded.
+ */
 export function parseDER(bytes: Buffer | undefined = Buffer.alloc(0)): readonly DERElement[] {
   const found: DERElement[] = [];
   let rest = bytes;

@@ -1,5 +1,5 @@
-// Parses certificates and keys from user-supplied files. OpenSSL forgives more than Go, so only what was parsed here goes on to members and clients, and never
-// the bytes of the file. Pure.
+// Parses certificates and keys from user-supplied files. OpenSSL forgives more than Go, so only what was parsed here
+// goes on to members and clients, and never the bytes of the file. Pure.
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 
 /** The parsed content of a file, or why it is unusable, as a message that follows the name of the file. */
@@ -25,7 +25,10 @@ export function readCertificates(file: Buffer): ParseResult<readonly X509Certifi
 /** The identifier with which PKCS#7 begins. Windows gives such a block the label CERTIFICATE. */
 const pkcs7OID = Buffer.from('06092a864886f70d010702', 'hex');
 
-/** The message for certificates in a format that Go does not read, with the tool that converts it. Undefined for other files. */
+/**
+ * The message for certificates in a format that Go does not read, with the tool that converts it. Undefined for other
+ * files.
+ */
 export function unsupportedFormatProblem(file: Buffer): string | undefined {
   const blocks = pemBlocksOf(decodePEMText(file));
   if (/^(?:feedfeed|cececece)$/.test(file.toString('hex', 0, 4)))
@@ -52,7 +55,10 @@ export function readPrivateKey(file: Buffer): ParseResult<KeyObject> {
   return { why: isDamaged ? 'has a key that is damaged or cut off' : describeUnusableFile('private key', file) };
 }
 
-/** Exports a private key as PKCS#8 PEM. An EC key goes through a JSON Web Key, which replaces explicit curve parameters by the name that Go requires. */
+/**
+ * Exports a private key as PKCS#8 PEM. An EC key goes through a JSON Web Key, which replaces explicit curve parameters
+ * by the name that Go requires.
+ */
 export function pemOfKey(key: KeyObject): string {
   const named =
     key.asymmetricKeyType === 'ec' ? createPrivateKey({ key: key.export({ format: 'jwk' }), format: 'jwk' }) : key;
@@ -93,7 +99,10 @@ const pemBlocksOf = (text: string): readonly { readonly label: string; readonly 
     body,
   }));
 
-/** Decodes base64, or gives no bytes for invalid text. Node.js skips invalid characters, which would move all that follows. */
+/**
+ * Decodes base64, or gives no bytes for invalid text. Node.js skips invalid characters, which would move all that
+ * follows.
+ */
 function decodeStrictBase64(body: string): Buffer {
   const base64 = body.replaceAll(/\s/g, '');
   return Buffer.from(/^[A-Za-z0-9+/]+={0,2}$/.test(base64) ? base64 : '', 'base64');

@@ -1,4 +1,5 @@
-// Issues certificates: CAs, and leaf certificates for servers and clients. The X.509 library is large, so it is loaded at the first use.
+// Issues certificates: CAs, and leaf certificates for servers and clients. The X.509 library is large, so it is loaded
+// at the first use.
 import { KeyObject, webcrypto } from 'node:crypto';
 import { isIPAddress } from '../values/server-name.ts';
 import type { KeyPair } from './certificate.ts';
@@ -22,7 +23,9 @@ export interface LeafRequest extends Lifetime {
 /** The algorithm of the keys that the operator generates. Small, fast, and known to every version of etcd. */
 const keyAlgorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
-/** Issues a self-signed CA. Each CA needs its own name: a certificate names its issuer, and so shows which CA it needs. */
+/**
+ * Issues a self-signed CA. Each CA needs its own name: a certificate names its issuer, and so shows which CA it needs.
+ */
 export async function issueAuthority(commonName: string, { startsAt, endsAt }: Lifetime): Promise<KeyPair> {
   const x509 = await import('./x509.ts');
   const keys = await webcrypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
@@ -68,13 +71,17 @@ export async function issueLeaf(authority: KeyPair, request: LeafRequest): Promi
 }
 
 /**
- * The X.509 subject for a common name, or `O=etcd-operator` without one. The name is passed as a literal, because the library reads quotes,
- * backslashes and `#` in plain text as syntax: the user `"root"` would get a certificate for root.
+ * The X.509 subject for a common name, or `O=etcd-operator` without one. The name is passed as a literal, because the
+ * library reads quotes, backslashes and `#` in plain text as syntax: the user `"root"` would get a certificate for
+ * root.
  */
 const subjectOf = (commonName: string | undefined): X509.JsonNameParams =>
   commonName === undefined ? [{ O: ['etcd-operator'] }] : [{ CN: [{ utf8String: commonName }] }];
 
-/** The extended key usages and alternative names. A member is a server and a client: it connects to its peers, and its JSON gateway connects to itself. */
+/**
+ * The extended key usages and alternative names. A member is a server and a client: it connects to its peers, and its
+ * JSON gateway connects to itself.
+ */
 function usageAndSANExtensions(x509: typeof X509, names: readonly string[]): readonly X509.Extension[] {
   const { clientAuth, serverAuth } = x509.ExtendedKeyUsage;
   if (names.length === 0) return [new x509.ExtendedKeyUsageExtension([clientAuth])];

@@ -7,7 +7,9 @@ const weekMs = 7 * 24 * 3_600_000;
 export interface LeafRequirements {
   /** The subject of the CA that issues certificates now. */
   readonly issuer: string;
-  /** When the CA of the next certificate expires. No certificate outlives it, so renewing one that ends then would loop. */
+  /**
+   * When the CA of the next certificate expires. No certificate outlives it, so renewing one that ends then would loop.
+   */
   readonly issuerEndsAt: number;
   /** DNS names and IP addresses. */
   readonly names: readonly string[];
@@ -33,8 +35,8 @@ export function renewalReasonOf(
 }
 
 /**
- * Whether the issuer should have renewed the certificate: less than a week, and less than a tenth of its lifetime, is left. Some are valid for less than a
- * week.
+ * Whether the issuer should have renewed the certificate: less than a week, and less than a tenth of its lifetime, is
+ * left. Some are valid for less than a week.
  */
 export const isRenewalOverdue = (facts: CertificateFacts, now: number): boolean => now > renewalOverdueAt(facts);
 

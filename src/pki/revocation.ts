@@ -1,4 +1,5 @@
-// Parses user-supplied certificate revocation lists (CRLs). etcd reads one list, and refuses all clients if it cannot. Pure.
+// Parses user-supplied certificate revocation lists (CRLs). etcd reads one list, and refuses all clients if it cannot.
+// Pure.
 import { encodeDER, parseDER, derChildrenOf, type DERElement } from './der.ts';
 import { decodePEMText } from './files.ts';
 
@@ -12,7 +13,10 @@ export async function readRevocationLists(file: Buffer): Promise<Buffer | undefi
   return readable.includes(false) ? undefined : mergeRevocationLists(first, more);
 }
 
-/** Whether each etcd version reads this CRL. 3.6 and later need version 2 of the format, and `openssl ca` writes version 1 by default. */
+/**
+ * Whether each etcd version reads this CRL. 3.6 and later need version 2 of the format, and `openssl ca` writes version
+ * 1 by default.
+ */
 async function isReadableCRL(list: Buffer): Promise<boolean> {
   // The library is large, so it is loaded at the first use.
   const { X509Crl } = await import('./x509.ts');
@@ -26,7 +30,10 @@ async function isReadableCRL(list: Buffer): Promise<boolean> {
 
 /** The DER tag of a SEQUENCE. */
 const sequenceTag = 0x30;
-/** Whether this field of a CRL is its list of revoked certificates: the only SEQUENCE after the version, the algorithm and the issuer. */
+/**
+ * Whether this field of a CRL is its list of revoked certificates: the only SEQUENCE after the version, the algorithm
+ * and the issuer.
+ */
 const isEntries = ({ tag }: DERElement, index: number): boolean => index > 2 && tag === sequenceTag;
 /** Whether this field of a CRL has its extensions. */
 const isExtensions = ({ tag }: DERElement): boolean => tag === 0xa0;
@@ -42,8 +49,8 @@ const sequenceOf = (parts: readonly DERElement[]): DERElement => ({
 });
 
 /**
- * Adds the entries of the other lists to the first. Its signature then no longer fits, but etcd looks only at serial numbers:
- * test/contract/etcd/etcd-tls.test.ts shows that.
+ * Adds the entries of the other lists to the first. Its signature then no longer fits, but etcd looks only at serial
+ * numbers: test/contract/etcd/etcd-tls.test.ts shows that.
  */
 function mergeRevocationLists(list: Buffer, others: readonly Buffer[]): Buffer {
   const more = others.flatMap(revokedEntriesOf);

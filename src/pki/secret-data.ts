@@ -13,20 +13,29 @@ export const secretFieldText = (data: SecretData, field: string): string => secr
 export const encodeSecretData = (values: Readonly<Record<string, string>>): Record<string, string> =>
   Object.fromEntries(Object.entries(values).map(([field, value]) => [field, Buffer.from(value).toString('base64')]));
 
-/** Reads the certificate and key `tls.*` or `next.*` of a Secret. `next` is a CA that does not issue yet. Undefined if one is missing, or they do not match. */
+/**
+ * Reads the certificate and key `tls.*` or `next.*` of a Secret. `next` is a CA that does not issue yet. Undefined if
+ * one is missing, or they do not match.
+ */
 export function keyPairOf(data: SecretData, which: 'tls' | 'next'): KeyPair | undefined {
   const pair = { certificate: secretFieldText(data, `${which}.crt`), key: secretFieldText(data, `${which}.key`) };
   return keyMatchesCertificate(pair) ? pair : undefined;
 }
 
-/** The PEM bundle of the current, next and former CAs in a CA Secret, which members trust. Sorted, so that a change of the issuing CA restarts no member. */
+/**
+ * The PEM bundle of the current, next and former CAs in a CA Secret, which members trust. Sorted, so that a change of
+ * the issuing CA restarts no member.
+ */
 export const caBundleOf = (data: SecretData): string =>
   [keyPairOf(data, 'tls')?.certificate, keyPairOf(data, 'next')?.certificate, secretFieldText(data, 'former.crt')]
     .flatMap((bundle = '') => splitPEMCertificates(bundle))
     .sort()
     .join('');
 
-/** The PEM bundle of all CAs in a CA Secret, with the issuing CA first. A program such as Kamaji trusts all CAs of one file, and signs with the first. */
+/**
+ * The PEM bundle of all CAs in a CA Secret, with the issuing CA first. A program such as Kamaji trusts all CAs of one
+ * file, and signs with the first.
+ */
 export function issuerFirstBundleOf(data: SecretData): string {
   const issuer = splitPEMCertificates(keyPairOf(data, 'tls')?.certificate ?? '');
   return [...new Set([...issuer, ...splitPEMCertificates(caBundleOf(data))])].join('');

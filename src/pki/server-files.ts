@@ -1,4 +1,5 @@
-// The files of a server from another issuer: what the operator writes of them, or why etcd or its clients would refuse them. Pure.
+// The files of a server from another issuer: what the operator writes of them, or why etcd or its clients would refuse
+// them. Pure.
 import { X509Certificate, type KeyObject } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import { isValidForHost } from './certificate.ts';
@@ -9,7 +10,9 @@ import { certificateDisplayName, goParseProblem } from './unreadable.ts';
 /** One value for each file of a server's TLS Secret: `tls.crt`, `tls.key` and `ca.crt`. */
 export type ServerFiles<T> = Readonly<Record<'tls.crt' | 'tls.key' | 'ca.crt', T>>;
 
-/** What a server certificate is validated against: the current time, the required names, and the CAs that clients know. */
+/**
+ * What a server certificate is validated against: the current time, the required names, and the CAs that clients know.
+ */
 export interface ServerCertificateRequirements {
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -19,7 +22,10 @@ export interface ServerCertificateRequirements {
   readonly known: string;
 }
 
-/** Validates a server's `tls.crt`, `tls.key` and `ca.crt`, and returns them as normalized PEM, or a message that names the unusable file. */
+/**
+ * Validates a server's `tls.crt`, `tls.key` and `ca.crt`, and returns them as normalized PEM, or a message that names
+ * the unusable file.
+ */
 export function readServerFiles(
   files: ServerFiles<Buffer>,
   requirements: ServerCertificateRequirements,
@@ -90,7 +96,10 @@ function findTrustedChain(
   return { why: why ?? `ca.crt ${isAlone ? 'has no CA' : 'lacks the CA of tls.crt'}. ${advice}` };
 }
 
-/** The candidate chains without a `ca.crt`, as with ACME. Clients then trust a root that is known, or else the highest CA in `tls.crt`. */
+/**
+ * The candidate chains without a `ca.crt`, as with ACME. Clients then trust a root that is known, or else the highest
+ * CA in `tls.crt`.
+ */
 function chainsWithoutCAFile(
   leaf: X509Certificate,
   given: readonly X509Certificate[],
@@ -109,7 +118,10 @@ let parsedRoots: readonly X509Certificate[] | undefined;
 const publicRoots = (): readonly X509Certificate[] =>
   (parsedRoots ??= rootCertificates.map((pem) => new X509Certificate(pem)));
 
-/** Whether a new server certificate has the same issuer and intermediate CAs as the former one. Then clients that accept the former need no other CA. */
+/**
+ * Whether a new server certificate has the same issuer and intermediate CAs as the former one. Then clients that accept
+ * the former need no other CA.
+ */
 export function isRenewalOf(former: string, files: ServerFiles<string>): boolean {
   const [before, ...betweenBefore] = certificatesOf(former);
   const [leaf, ...between] = certificatesOf(files['tls.crt']);

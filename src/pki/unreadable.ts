@@ -1,10 +1,14 @@
-// Finds certificates that OpenSSL reads and Go does not. etcd and most of its clients are written in Go, and one such certificate makes its whole file unusable
-// for them. test/contract/etcd/etcd-given.test.ts checks this against etcd. Pure.
+// Finds certificates that OpenSSL reads and Go does not. etcd and most of its clients are written in Go, and one such
+// certificate makes its whole file unusable for them. test/contract/etcd/etcd-given.test.ts checks this against etcd.
+// Pure.
 import type { X509Certificate } from 'node:crypto';
 import { derChildrenOf } from './der.ts';
 import { dnsName, findExtension, parseCertificateFields, ipAddress, type CertificateFields } from './fields.ts';
 
-/** A certificate's name for messages: the common name, or else the last attribute of its subject, quoted and cut to 32 characters. */
+/**
+ * A certificate's name for messages: the common name, or else the last attribute of its subject, quoted and cut to 32
+ * characters.
+ */
 export function certificateDisplayName({ subject }: { readonly subject: string | undefined }): string {
   const names = (subject ?? '').split('\n');
   return `"${(names.find((name) => name.startsWith('CN=')) ?? names.at(-1) ?? '').slice(0, 32)}"`;
@@ -13,7 +17,10 @@ export function certificateDisplayName({ subject }: { readonly subject: string |
 /** The OIDs of the elliptic curves that Go supports: P-224, P-256, P-384 and P-521. */
 const goCurveOIDs = ['1.3.132.0.33', '1.2.840.10045.3.1.7', '1.3.132.0.34', '1.3.132.0.35'];
 
-/** Extensions that must not be critical: the identifiers of the subject's key and of the issuer's key, and where the issuer is found. */
+/**
+ * Extensions that must not be critical: the identifiers of the subject's key and of the issuer's key, and where the
+ * issuer is found.
+ */
 const neverCriticalOIDs = ['2.5.29.14', '2.5.29.35', '1.3.6.1.5.5.7.1.1'];
 
 /** Whether the certificate has an elliptic-curve public key. */
@@ -40,7 +47,10 @@ const goParseFailures: readonly (readonly [
   ['has a malformed alternative name', (_, c) => derChildrenOf(findExtension(c, 'names')).some(isMalformedAltName)],
 ];
 
-/** Why Go cannot read one of the certificates, as a message that follows the name of the file. Undefined: it reads them all. */
+/**
+ * Why Go cannot read one of the certificates, as a message that follows the name of the file. Undefined: it reads them
+ * all.
+ */
 export function goParseProblem(certificates: readonly X509Certificate[]): string | undefined {
   return certificates.flatMap((certificate) => {
     const fields = parseCertificateFields(certificate);
@@ -59,7 +69,10 @@ function hasUnprintable({ subject, issuer }: CertificateFields): boolean {
   );
 }
 
-/** Whether a subject alternative name is an IP address of the wrong length, or an email address, DNS name or URI that is not ASCII. */
+/**
+ * Whether a subject alternative name is an IP address of the wrong length, or an email address, DNS name or URI that is
+ * not ASCII.
+ */
 function isMalformedAltName({ tag, content }: { readonly tag: number; readonly content: Buffer }): boolean {
   if (tag === ipAddress) return content.length !== 4 && content.length !== 16;
   return [0x81, dnsName, 0x86].includes(tag) && content.some((byte) => byte >= 0x80);

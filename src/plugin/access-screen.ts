@@ -1,4 +1,5 @@
-// Who can do what in a cluster, as a table. By the spec, the EtcdUsers and the notes of the cluster: the plugin does not ask etcd. Pure.
+// Who can do what in a cluster, as a table. By the spec, the EtcdUsers and the notes of the cluster: the plugin does
+// not ask etcd. Pure.
 import { resolveUserAccess, clusterOfUser, accountUIDOf } from '../crd/helpers/access.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../crd/schema/etcduser.ts';
@@ -152,7 +153,10 @@ function etcdUserRow(user: EtcdUser, cluster?: EtcdCluster): AccessRow {
 const requestedKeys = ({ spec }: EtcdUser): readonly string[] =>
   spec.permissions?.map(formatPermission) ?? ['ReadWrite all delegated keys'];
 
-/** The users table's row for an EtcdUser that the cluster's grants ConfigMap records, but that is deleted or hidden from the reader. Otherwise no row. */
+/**
+ * The users table's row for an EtcdUser that the cluster's grants ConfigMap records, but that is deleted or hidden from
+ * the reader. Otherwise no row.
+ */
 function grantOnlyRows(grant: Grant, cluster: EtcdCluster, { users, scope }: VisibleUsers): readonly AccessRow[] {
   if (grant.taken !== undefined || users.some((user) => accountUIDOf(user, [grant]) === grant.uid)) return [];
   const isGone = scope === 'everywhere' || (scope === 'here' && grant.namespace === cluster.metadata?.namespace);

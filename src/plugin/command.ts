@@ -31,7 +31,10 @@ export interface Invocation {
   /** The positional arguments after the name of the command. */
   readonly args: readonly string[];
   readonly options: ReturnType<typeof parseArgs>['values'];
-  /** Writes to standard output, and escapes control characters. Line breaks stay: untrusted text goes through `printableLines` first. */
+  /**
+   * Writes to standard output, and escapes control characters. Line breaks stay: untrusted text goes through
+   * `printableLines` first.
+   */
   readonly say: (text: string) => void;
   /** The same for standard error. */
   readonly warn: (text: string) => void;
@@ -39,7 +42,9 @@ export interface Invocation {
   readonly ask?: ((question: string) => Promise<boolean>) | undefined;
 }
 
-/** The resource name of EtcdClusters for kubectl. With the group, because other operators also have a kind EtcdCluster. */
+/**
+ * The resource name of EtcdClusters for kubectl. With the group, because other operators also have a kind EtcdCluster.
+ */
 export const clusterResource = `${etcdClusters.plural}.${group}`;
 /** The resource name of EtcdUsers for kubectl, with the group. */
 export const userResource = `${etcdUsers.plural}.${group}`;
@@ -69,7 +74,10 @@ export async function namedOrOnlyCluster(call: Invocation): Promise<EtcdCluster>
   throw new CliError(`Add the name of a cluster. This namespace has ${names}.`);
 }
 
-/** The EtcdClusters of a manifest, as Kubernetes would store them. `-` is standard input. Throws a CliError if there is none. */
+/**
+ * The EtcdClusters of a manifest, as Kubernetes would store them. `-` is standard input. Throws a CliError if there is
+ * none.
+ */
 export async function clustersInFile(kubectl: Kubectl, file: string): Promise<readonly EtcdCluster[]> {
   const input = file === '-' ? { input: await text(process.stdin) } : {};
   const args = ['apply', '--dry-run=server', `--filename=${file}`];
@@ -108,7 +116,10 @@ export const namespaceFlagOf = ({ metadata }: EtcdCluster): string => `--namespa
 /** The option of commands that call `confirm`. */
 export const yesOption = { yes: { type: 'boolean', short: 'y', does: 'do not ask for confirmation' } } as const;
 
-/** Asks before a destructive change, and throws a CliError unless the user agrees. Asks only on a terminal, so scripts need no --yes. */
+/**
+ * Asks before a destructive change, and throws a CliError unless the user agrees. Asks only on a terminal, so scripts
+ * need no --yes.
+ */
 export async function confirm({ options, ask }: Invocation, consequence: string): Promise<void> {
   if (options['yes'] === true || ask === undefined) return;
   if (!(await ask(`${consequence} Continue?`))) throw new CliError('Nothing has changed.');

@@ -65,7 +65,10 @@ const ctlCommand: Command = {
   },
 };
 
-/** The member to run etcdctl in: the leader, because `move-leader` works only there. Without quorum, any member: `snapshot save` still works. */
+/**
+ * The member to run etcdctl in: the leader, because `move-leader` works only there. Without quorum, any member:
+ * `snapshot save` still works.
+ */
 function bestMember(cluster: EtcdCluster, pods: readonly string[]): MemberStatus {
   const running = (cluster.status?.members ?? []).filter(({ name }) => pods.includes(name));
   const [best] = running.toSorted((a, b) => rankOf(a) - rankOf(b));

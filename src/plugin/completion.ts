@@ -1,4 +1,5 @@
-// Completion in the shell, by the convention of kubectl: the program `kubectl_complete-etcdc` prints a line for each word that can follow.
+// Completion in the shell, by the convention of kubectl: the program `kubectl_complete-etcdc` prints a line for each
+// word that can follow.
 import { parseArgs } from 'node:util';
 import { isObjectName } from '../crd/schema/patterns.ts';
 import { clusterResource, kubectlOptions, kubectlWith, userResource } from './command.ts';
@@ -7,7 +8,9 @@ import { commands } from './commands.ts';
 /** The last line of shell completion output, which tells the shell to offer no file names. */
 const noFileCompletionDirective = ':4';
 
-/** The shell completions for a command line. `words`: what stands after `kubectl etcdc`. The last word is not complete. */
+/**
+ * The shell completions for a command line. `words`: what stands after `kubectl etcdc`. The last word is not complete.
+ */
 export async function completions(words: readonly string[]): Promise<readonly string[]> {
   const [name = '', ...args] = words;
   const found = args.length === 0 ? Object.keys(commands) : await candidatesFor(name, args);
@@ -15,7 +18,10 @@ export async function completions(words: readonly string[]): Promise<readonly st
   return [...found.filter((each) => each.startsWith(words.at(-1) ?? '')), noFileCompletionDirective];
 }
 
-/** The shell completion candidates for a command's last argument: options, or what the usage of the command has in its place. */
+/**
+ * The shell completion candidates for a command's last argument: options, or what the usage of the command has in its
+ * place.
+ */
 async function candidatesFor(name: string, args: string[]): Promise<readonly string[] | 'files'> {
   const command = commands[name];
   if (command === undefined || args.slice(0, -1).includes('--')) return [];
@@ -30,7 +36,9 @@ async function candidatesFor(name: string, args: string[]): Promise<readonly str
   return found.join(' ').split(' ').filter(isObjectName);
 }
 
-/** The arguments of each kubectl run that lists names for the shell completion of a placeholder, such as NAME or MEMBER. */
+/**
+ * The arguments of each kubectl run that lists names for the shell completion of a placeholder, such as NAME or MEMBER.
+ */
 function queriesFor(command: string, placeholder: string | undefined, [cluster = '']: readonly string[]): string[][] {
   const namesOf = (resource: string) => ['get', resource, '--output=jsonpath={.items[*].metadata.name}'];
   if (placeholder === 'MEMBER')

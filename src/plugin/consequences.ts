@@ -2,7 +2,10 @@
 import type { EtcdOperationSpec } from '../crd/schema/etcdoperation.ts';
 import { formatList } from '../values/sentence.ts';
 
-/** The confirmation warning that says what an EtcdOperation destroys in this cluster. Undefined: it needs no confirmation. */
+/**
+ * The confirmation warning that says what an EtcdOperation destroys in this cluster. Undefined: it needs no
+ * confirmation.
+ */
 export function consequenceOf(
   { type, member, compact, givenUp }: Omit<EtcdOperationSpec, 'clusterName'>,
   cluster: string,
@@ -27,7 +30,10 @@ export function consequenceOf(
   }
 }
 
-/** The sentence that tells the user to switch off the members that a quorum recovery gives up. Empty without such members. */
+/**
+ * The sentence that tells the user to switch off the members that a quorum recovery gives up. Empty without such
+ * members.
+ */
 const givenUpWarning = (members: readonly string[] | undefined): string =>
   members === undefined
     ? ''

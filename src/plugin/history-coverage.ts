@@ -1,4 +1,5 @@
-// Whether the history of a cluster covers a recovery target, as far as the status tells. The agent of the restore makes the final check. Pure.
+// Whether the history of a cluster covers a recovery target, as far as the status tells. The agent of the restore makes
+// the final check. Pure.
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { historyNoteIntervalMs } from '../crd/helpers/history-note.ts';
 import { durationMs } from '../values/duration.ts';
@@ -10,7 +11,10 @@ import { formatLocalTime, type LocalClock, type ParsedRecoveryTarget } from './r
 export const noHistoryMessage = (cluster: EtcdCluster): string =>
   `${clusterDisplayKey(cluster)} has no history. To get one from now on, set spec.backup.history. For older data, restore an EtcdSnapshot.`;
 
-/** Why the continuous backup cannot restore a recovery target. Undefined if no obstacle is known. A revision's range is not checked: the status has none. */
+/**
+ * Why the continuous backup cannot restore a recovery target. Undefined if no obstacle is known. A revision's range is
+ * not checked: the status has none.
+ */
 export function whyNotCovered(
   cluster: EtcdCluster,
   target: ParsedRecoveryTarget,
@@ -45,15 +49,17 @@ function whyOutsideRange(cluster: EtcdCluster, target: ParsedRecoveryTarget, clo
 const isInSpan = ({ from, until }: { readonly from: string; readonly until: string }, time: number): boolean =>
   parseTimeMs(from) <= time && time <= parseTimeMs(until);
 
-/** The error message for a restore time after the end of a continuous backup that no longer grows. Otherwise undefined. */
+/**
+ * The error message for a restore time after the end of a continuous backup that no longer grows. Otherwise undefined.
+ */
 const whyTooNew = (cluster: EtcdCluster, time: number, until: string, clock: LocalClock): string | undefined =>
   time > parseTimeMs(until) && !isStillRecording(cluster, clock.now)
     ? `The history ends earlier. ${formatNearestTimes([until], clock)}`
     : undefined;
 
 /**
- * Whether a cluster's continuous backup still grows: its end, `status.backup.until`, is recent, and no interruption is open.
- * `until` is written once a minute, and the backup agent of an idle cluster uploads once a minute.
+ * Whether a cluster's continuous backup still grows: its end, `status.backup.until`, is recent, and no interruption is
+ * open. `until` is written once a minute, and the backup agent of an idle cluster uploads once a minute.
  */
 export function isStillRecording({ spec, status }: EtcdCluster, now: number): boolean {
   const { until = '', interruptions = [] } = status?.backup ?? {};
@@ -61,7 +67,10 @@ export function isStillRecording({ spec, status }: EtcdCluster, now: number): bo
   return now - parseTimeMs(until) <= mostMs && interruptions.every((each) => each.until !== undefined);
 }
 
-/** The error message for a restore time in a gap of the continuous backup: an interruption, or a span in which its agent was late. Otherwise undefined. */
+/**
+ * The error message for a restore time in a gap of the continuous backup: an interruption, or a span in which its agent
+ * was late. Otherwise undefined.
+ */
 function whyInGap({ status }: EtcdCluster, time: number, clock: LocalClock): string | undefined {
   const { interruptions = [], lateSpans = [] } = status?.backup ?? {};
   const has = ({ from, until }: { readonly from: string; readonly until?: string }): boolean =>

@@ -27,7 +27,10 @@ export function historyScreen(cluster: EtcdCluster, clock: LocalClock): string {
   return printableParagraphs(parts);
 }
 
-/** An example command that restores the data of ten minutes ago, or of the start of the continuous backup if that is more recent. */
+/**
+ * An example command that restores the data of ten minutes ago, or of the start of the continuous backup if that is
+ * more recent.
+ */
 function exampleRestoreCommand(cluster: EtcdCluster, from: number, clock: LocalClock): string {
   const at = clock.now - from < 600_000 ? formatLocalTime(from, clock) : '10 minutes ago';
   return `To restore into a new cluster: ${pluginCommandFor(cluster, 'restore')} NEW --at '${at}'`;

@@ -1,4 +1,5 @@
-// What `restore --prefix` and `history --key` print. The agent has made the names of keys safe for a terminal, and has sent no values. Pure.
+// What `restore --prefix` and `history --key` print. The agent has made the names of keys safe for a terminal, and has
+// sent no values. Pure.
 import type { KeyChangesStatus, KeyRestoreOutcome, RestoreKeys } from '../crd/schema/keys.ts';
 import { openPrefixWarning } from '../crd/helpers/open-prefix.ts';
 import { printableLines } from '../values/printable.ts';

@@ -1,4 +1,5 @@
-// Runs kubectl. So the plugin reaches Kubernetes as the user does: with the same kubeconfig, login and proxy, and with no credentials of its own.
+// Runs kubectl. So the plugin reaches Kubernetes as the user does: with the same kubeconfig, login and proxy, and with
+// no credentials of its own.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { Socket } from 'node:net';
@@ -19,7 +20,10 @@ export class CliError extends Error {
   }
 }
 
-/** The name of an object as an argument of kubectl. Throws a CliError for other text, which kubectl could read as an option or as another kind. */
+/**
+ * The name of an object as an argument of kubectl. Throws a CliError for other text, which kubectl could read as an
+ * option or as another kind.
+ */
 export function nameArgument(name: string): string {
   if (isObjectName(name)) return name;
   throw new CliError(
@@ -79,7 +83,9 @@ export class Kubectl {
     return JSON.parse(await this.read([...args, '--output=json'], options));
   }
 
-  /** Yields the output line by line, while kubectl runs. Rejects with KubectlError. The end of the loop ends kubectl. */
+  /**
+   * Yields the output line by line, while kubectl runs. Rejects with KubectlError. The end of the loop ends kubectl.
+   */
   async *lines(args: readonly string[]): AsyncGenerator<string> {
     const child = this.#start(args, ['inherit', 'pipe', 'pipe']);
     const ended = waitForExit(child);
@@ -102,7 +108,10 @@ export class Kubectl {
   }
 }
 
-/** Splits a stream at line feeds only. `readline` also splits at U+000D and U+2028, with which one container could forge a log line of another. */
+/**
+ * Splits a stream at line feeds only. `readline` also splits at U+000D and U+2028, with which one container could forge
+ * a log line of another.
+ */
 async function* splitLines(stream: Readable): AsyncGenerator<string> {
   let rest = '';
   for await (const chunk of stream.setEncoding('utf8')) {
@@ -113,7 +122,10 @@ async function* splitLines(stream: Readable): AsyncGenerator<string> {
   if (rest !== '') yield rest;
 }
 
-/** Relays kubectl's errors escaped, because they can quote objects. Does not wait for the end of a line, because a credential plugin can ask the user there. */
+/**
+ * Relays kubectl's errors escaped, because they can quote objects. Does not wait for the end of a line, because a
+ * credential plugin can ask the user there.
+ */
 async function relayStderr(errors: Readable): Promise<void> {
   for await (const chunk of errors.setEncoding('utf8')) writeError(String(chunk));
 }
@@ -126,7 +138,10 @@ async function relayWithoutObjects(errors: Readable): Promise<void> {
   for await (const line of splitLines(errors)) writeError(`${line.replace(quotedObjectPattern, '')}\n`);
 }
 
-/** How long to wait for standard error after kubectl has ended: a browser that a credential plugin has started keeps it open. */
+/**
+ * How long to wait for standard error after kubectl has ended: a browser that a credential plugin has started keeps it
+ * open.
+ */
 const stderrDrainMs = 1_000;
 
 /** Waits for the end of a kubectl process while relaying its errors, and resolves to its exit code. */

@@ -1,4 +1,5 @@
-// Asks the operator that works in the namespace of a cluster. Its debug pages are only reachable from inside its Pod, so kubectl forwards a port.
+// Asks the operator that works in the namespace of a cluster. Its debug pages are only reachable from inside its Pod,
+// so kubectl forwards a port.
 import { isObjectName } from '../crd/schema/patterns.ts';
 import { leaseKind, type Lease } from '../kube/objects.ts';
 import { namespaceLeaseName } from '../kube/sharding/namespace-leases.ts';
@@ -49,7 +50,10 @@ export async function findOwningReplica(kubectl: Kubectl, namespace: string) {
   );
 }
 
-/** Whether a Lease's holder identity is a valid `namespace/name`. Everybody with `edit` rights in a namespace can write its Lease, so it can be any text. */
+/**
+ * Whether a Lease's holder identity is a valid `namespace/name`. Everybody with `edit` rights in a namespace can write
+ * its Lease, so it can be any text.
+ */
 const isLeaseKey = (holder: string): boolean => /^[^/]+\/[^/]+$/.test(holder) && holder.split('/').every(isObjectName);
 
 /** The CliError for an operator's Lease whose holder has an invalid form. */
@@ -93,14 +97,20 @@ export interface OperatorHeartbeat {
   readonly patienceMs: number;
 }
 
-/** When the replicas' Lease counts as abandoned. Each replica renews it every few seconds. Another replica takes over after 15 s, and clocks differ. */
+/**
+ * When the replicas' Lease counts as abandoned. Each replica renews it every few seconds. Another replica takes over
+ * after 15 s, and clocks differ.
+ */
 const replicaLeaseTimeoutMs = 45_000;
-/** When the Lease in a namespace counts as abandoned. It is renewed with reconciles of clusters, and lasts longer where a replica has many namespaces. */
+/**
+ * When the Lease in a namespace counts as abandoned. It is renewed with reconciles of clusters, and lasts longer where
+ * a replica has many namespaces.
+ */
 const namespaceLeaseTimeoutMs = ({ spec }: Lease): number => 2_000 * Math.max(60, spec?.leaseDurationSeconds ?? 0);
 
 /**
- * When an operator was last at work in each namespace. Undefined if the user is not allowed to know that. `scope`: the options that choose the
- * namespaces.
+ * When an operator was last at work in each namespace. Undefined if the user is not allowed to know that. `scope`: the
+ * options that choose the namespaces.
  */
 export async function readOperatorHeartbeats(
   kubectl: Kubectl,
@@ -140,8 +150,8 @@ export async function readOperatorHeartbeats(
 }
 
 /**
- * How far the user's clock is ahead of the API server's. Zero if no heartbeat looks late, or the server does not say. Every user can create a
- * SelfSubjectReview, which has the time of the server and is not stored.
+ * How far the user's clock is ahead of the API server's. Zero if no heartbeat looks late, or the server does not say.
+ * Every user can create a SelfSubjectReview, which has the time of the server and is not stored.
  */
 async function clockSkewMs(kubectl: Kubectl, heartbeats: readonly OperatorHeartbeat[]): Promise<number> {
   if (heartbeats.every(({ at, patienceMs }) => Date.now() - at <= patienceMs)) return 0;

@@ -9,7 +9,10 @@ import { CliError } from './kubectl.ts';
 /** The file mode that lets only the owner read and write. */
 const ownerOnlyFileMode = 0o600;
 
-/** Writes the files whose content differs, for their owner only, and resolves to their paths. Other files in the folder stay. */
+/**
+ * Writes the files whose content differs, for their owner only, and resolves to their paths. Other files in the folder
+ * stay.
+ */
 export async function updatePrivateFiles(
   folder: string,
   files: ReadonlyMap<string, Buffer>,

@@ -6,7 +6,10 @@ import { formatAge } from './text.ts';
 /** The characters of a full bar. */
 const barWidth = 20;
 
-/** Formats progress as text, for example `[#####---------------] 25 %, 2Gi of 8Gi, about 3m left`. Without a total, only the amount. */
+/**
+ * Formats progress as text, for example `[#####---------------] 25 %, 2Gi of 8Gi, about 3m left`. Without a total, only
+ * the amount.
+ */
 export function formatProgressBar({ done, total = 0, unit, secondsLeft }: ProgressStatus): string {
   const format = (amount: number): string => (unit === 'Bytes' ? formatBytes(amount) : amount.toLocaleString('en-US'));
   const noun = unit === 'Bytes' ? '' : ` ${unit.toLowerCase()}`;

@@ -2,7 +2,10 @@
 import { tryParseJSON } from '../values/json.ts';
 import { isRecord } from '../values/deep-equal.ts';
 
-/** Shortens a JSON state line in the log of the continuous backup agent to its activity or problem. Undefined for another line, such as that of a crash. */
+/**
+ * Shortens a JSON state line in the log of the continuous backup agent to its activity or problem. Undefined for
+ * another line, such as that of a crash.
+ */
 export function formatRecorderLogLine(content: string): string | undefined {
   const line = tryParseJSON(content);
   const state = isRecord(line) ? line['history'] : undefined;

@@ -1,5 +1,6 @@
 // Parses the recovery target that people type after `--at`, and formats it. Pure.
-// Danger avoided: a guess. A text with two meanings, or with a word that we do not know, restores another point in time than the one that was meant.
+// Danger avoided: a guess. A text with two meanings, or with a word that we do not know, restores another point in time
+// than the one that was meant.
 import { durationMs } from '../values/duration.ts';
 import { utcOffsetResolver, rfc3339 } from '../values/time.ts';
 import { CliError } from './kubectl.ts';
@@ -43,7 +44,10 @@ export function parseRecoveryTarget(typed: string, clock: LocalClock): ParsedRec
   );
 }
 
-/** Throws a CliError if the shell has split an unquoted `--at 3:15 pm`: the time would be another one, and `pm` the name of a new cluster. */
+/**
+ * Throws a CliError if the shell has split an unquoted `--at 3:15 pm`: the time would be another one, and `pm` the name
+ * of a new cluster.
+ */
 export function rejectUnquotedTime(at: string, args: readonly string[], clock: LocalClock): void {
   const joined = args.map((_, first) => [at, ...args.slice(first)].join(' '));
   // The name of a cluster can look like that of a zone, which changes nothing behind an offset.
@@ -60,14 +64,20 @@ function parseRevision(digits: string): ParsedRecoveryTarget {
   throw new CliError(`--at needs a revision from 1 to ${String(Number.MAX_SAFE_INTEGER)}.`);
 }
 
-/** Parses a Unix time such as `@1769854499`, as `date -d` takes it, to milliseconds. Without the sign, the number is a revision. */
+/**
+ * Parses a Unix time such as `@1769854499`, as `date -d` takes it, to milliseconds. Without the sign, the number is a
+ * revision.
+ */
 const parseUnixTime = (text: string): number | undefined =>
   /^@\d{1,11}$/.test(text) ? Number(text.slice(1)) * 1000 : undefined;
 
 /** The lowercase three-letter English month names, January first. */
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
-/** Rewrites two time formats to year-month-day form for `--at`: a snapshot name's `20260131T101459Z`, and `Sat Jan 31 10:14:59 UTC 2026` from `date`. */
+/**
+ * Rewrites two time formats to year-month-day form for `--at`: a snapshot name's `20260131T101459Z`, and
+ * `Sat Jan 31 10:14:59 UTC 2026` from `date`.
+ */
 function normalizeDateFormat(text: string): string {
   const [, name = '', day, rest, year] = /^[a-z]{3} ([a-z]{3}) (\d\d?) (\d.*) (\d{4})$/i.exec(text) ?? [];
   const month = months.indexOf(name.toLowerCase()) + 1;
@@ -96,9 +106,15 @@ function parseRelativeTime(text: string, { now }: LocalClock): number | undefine
 const dayPattern = String.raw`today|yesterday|\d{4}[-/]\d\d?[-/]\d\d?`;
 /** Regular expression for the time of day in `--at`, such as `9`, `2:30 pm` or `14:30:05.123`. */
 const timeOfDayPattern = String.raw`(?<hour>\d\d?)(?::(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d+))?)?)?(?: ?(?<half>[ap])m)?`;
-/** Regular expression for the time zone in `--at`: an offset or a name. Go prints the name of the zone behind its offset. */
+/**
+ * Regular expression for the time zone in `--at`: an offset or a name. Go prints the name of the zone behind its
+ * offset.
+ */
 const zonePattern = String.raw`(?<offset>[+-]\d\d(?::?\d\d)?)(?<label> [a-z]{3,4})?|(?<name>z|utc|gmt|[a-z]+(?:/[\w+-]+)+)`;
-/** Matches a time of day in `--at`, with an optional day and time zone, such as `yesterday 2:30 pm` or `2025-03-01T14:30:05Z`. */
+/**
+ * Matches a time of day in `--at`, with an optional day and time zone, such as `yesterday 2:30 pm` or
+ * `2025-03-01T14:30:05Z`.
+ */
 const dateTimeRegex = new RegExp(
   `^(?:(?<before>${dayPattern})(?:t|,? (?:at )?))?${timeOfDayPattern}(?: ?(?:${zonePattern}))??(?: (?<after>today|yesterday))?$`,
   'i',
@@ -120,13 +136,16 @@ function parseDateTime(text: string, clock: LocalClock): number | undefined {
   return resolveWallTime(wall, zone);
 }
 
-/** Whether a parsed `--at` has a time of day, with minutes or am/pm, and names at most one day. A number alone is no time of day. */
+/**
+ * Whether a parsed `--at` has a time of day, with minutes or am/pm, and names at most one day. A number alone is no
+ * time of day.
+ */
 const isCompleteDateTime = ({ minute, half, before, after }: DateTimeParts): boolean =>
   (minute ?? half) !== undefined && (before === undefined || after === undefined);
 
 /**
- * Resolves the time zone written in `--at` to its UTC offset. Undefined if there is none. Throws a CliError for an unknown one.
- * Abbreviations such as IST or CST stand for several zones, so `dateTimeRegex` has none of them.
+ * Resolves the time zone written in `--at` to its UTC offset. Undefined if there is none. Throws a CliError for an
+ * unknown one. Abbreviations such as IST or CST stand for several zones, so `dateTimeRegex` has none of them.
  */
 function parseZone({ offset, name }: DateTimeParts): ZoneOffset | undefined {
   const written = offset ?? name;
@@ -136,7 +155,10 @@ function parseZone({ offset, name }: DateTimeParts): ZoneOffset | undefined {
   throw new CliError(`--at does not know the time zone ${written}. Write UTC, +01:00, or a name like Europe/Berlin.`);
 }
 
-/** The start of the day in wall-clock time, which counts as if the local clock showed UTC. NaN for a day that does not exist. */
+/**
+ * The start of the day in wall-clock time, which counts as if the local clock showed UTC. NaN for a day that does not
+ * exist.
+ */
 function midnightOf(day: string, wallNow: number): number {
   if (/^[a-z]/i.test(day)) return (Math.floor(wallNow / dayMs) - (/^y/i.test(day) ? 1 : 0)) * dayMs;
   const date = day.replaceAll('/', '-').replaceAll(/\b\d\b/g, '0$&');
@@ -153,13 +175,17 @@ function msSinceMidnight({ hour = '', minute = '0', second = '0', fraction = '',
   return h < 24 && m < 60 && s < 60 ? ((h * 60 + m) * 60 + s) * 1000 + ms : Number.NaN;
 }
 
-/** Converts an hour with am or pm to the 24-hour clock: NaN unless it is 1 to 12. An hour without either stays as it is. */
+/**
+ * Converts an hour with am or pm to the 24-hour clock: NaN unless it is 1 to 12. An hour without either stays as it is.
+ */
 function to24Hour(hour: number, half: string | undefined): number {
   if (half === undefined) return hour;
   return hour >= 1 && hour <= 12 ? (hour % 12) + (/p/i.test(half) ? 12 : 0) : Number.NaN;
 }
 
-/** Converts wall-clock time to the real time. Throws a CliError for an hour that daylight saving skips, or shows twice. */
+/**
+ * Converts wall-clock time to the real time. Throws a CliError for an hour that daylight saving skips, or shows twice.
+ */
 function resolveWallTime(wall: number, zone: ZoneOffset): number {
   const offsets = new Set([zone(wall - dayMs), zone(wall + dayMs)]);
   const times = [...offsets].map((offset) => wall - offset).filter((time) => time + zone(time) === wall);

@@ -1,4 +1,5 @@
-// The status of a cluster on one screen: can it serve, can it lose one more member, what happens, and what must the user do. Pure.
+// The status of a cluster on one screen: can it serve, can it lose one more member, what happens, and what must the
+// user do. Pure.
 import type { Condition, EtcdCluster, EtcdClusterStatus, MemberStatus } from '../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../crd/schema/etcdoperation.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
@@ -19,9 +20,14 @@ import { formatAge, wrapText } from './text.ts';
 export interface ScreenContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
-  /** The operator's last heartbeat in the namespace. `never`: no operator works there. Absent: the user is not allowed to know. */
+  /**
+   * The operator's last heartbeat in the namespace. `never`: no operator works there. Absent: the user is not allowed
+   * to know.
+   */
   readonly operator?: OperatorHeartbeat | 'never' | undefined;
-  /** The unfinished operations of the cluster. Read only while no operator works, because the status then lacks them. */
+  /**
+   * The unfinished operations of the cluster. Read only while no operator works, because the status then lacks them.
+   */
   readonly openOperations?: readonly EtcdOperation[];
   /** Gives a text a colour, where the terminal has colours. */
   readonly paint?: Paint;
@@ -96,7 +102,10 @@ const notObservedMessage = 'No operator has looked at this cluster yet. If this 
 
 const joinLines = (all: readonly string[]): string => `${all.join('\n')}\n`;
 
-/** The headline of the status screen: whether clients are served, in capital letters, and how many members the cluster can lose. */
+/**
+ * The headline of the status screen: whether clients are served, in capital letters, and how many members the cluster
+ * can lose.
+ */
 function headline(status: EtcdClusterStatus | undefined, context: ScreenContext): string {
   const { paint = noColour } = context;
   const silent = operatorAbsentMessage(context);
@@ -124,7 +133,10 @@ const intendedOutageHeadlines: Readonly<Partial<Record<string, string>>> = {
 /** The headlines of warnings that say that clients cannot connect, the worst first. */
 const unreachableHeadlines = { NoClientService: 'UNREACHABLE', ServiceNotMoved: 'PARTLY UNREACHABLE' };
 
-/** The status screen's headline for an available cluster: a warning if clients cannot connect, or else its fault tolerance. */
+/**
+ * The status screen's headline for an available cluster: a warning if clients cannot connect, or else its fault
+ * tolerance.
+ */
 function availableHeadline(status: EtcdClusterStatus, paint: Paint): string {
   for (const [reason, text] of Object.entries(unreachableHeadlines)) {
     const warning = status.plan?.also?.find((each) => each.reason === reason);
@@ -162,7 +174,10 @@ function summaryLine({ phase, size = 0, ...status }: EtcdClusterStatus, now: num
 const optionalText = <T>(value: T | undefined, format: (value: T) => string): readonly string[] =>
   value === undefined ? [] : [format(value)];
 
-/** The message that no operator works in the namespace. Undefined while one does, and if the user is not allowed to know. */
+/**
+ * The message that no operator works in the namespace. Undefined while one does, and if the user is not allowed to
+ * know.
+ */
 export function operatorAbsentMessage({ now, operator }: ScreenContext): string | undefined {
   if (operator === 'never') return 'no operator works here.';
   if (operator === undefined || now - operator.at <= operator.patienceMs) return undefined;
@@ -182,7 +197,9 @@ const operatorAbsentActions = ({ openOperations = [] }: ScreenContext): readonly
   findOperatorAdvice,
 ];
 
-/** The status screen's secondary messages: those in `status.plan.also` with their progress bars, and backup problems. */
+/**
+ * The status screen's secondary messages: those in `status.plan.also` with their progress bars, and backup problems.
+ */
 const otherFindings = (status: EtcdClusterStatus): readonly string[] => [
   ...(status.plan?.also ?? []).flatMap(({ message, progress }) => [
     message,
@@ -195,7 +212,10 @@ const otherFindings = (status: EtcdClusterStatus): readonly string[] => [
 const backupProblems = ({ conditions = [] }: EtcdClusterStatus): readonly Condition[] =>
   conditions.filter(({ type, status }) => type === 'BackedUp' && status === 'False');
 
-/** The status screen's advice to the user if the plan has no action. The plan has none for backups, and they often need a person. */
+/**
+ * The status screen's advice to the user if the plan has no action. The plan has none for backups, and they often need
+ * a person.
+ */
 const defaultAction = (status: EtcdClusterStatus): string =>
   backupProblems(status).length === 0 ? 'Nothing to do.' : 'If the backups stay behind, fix what ALSO names.';
 
@@ -207,7 +227,10 @@ function nextStepLines({ plan }: EtcdClusterStatus, now: number): readonly strin
   return [next === '' ? `The wait ends in ${formatAge(until)}.` : `${next} (in ${formatAge(until)})`];
 }
 
-/** What the status screen tells the user to do for a cluster. A stalled plan without an action gets the general advice for its reason. */
+/**
+ * What the status screen tells the user to do for a cluster. A stalled plan without an action gets the general advice
+ * for its reason.
+ */
 function userActionsOf(cluster: EtcdCluster): readonly string[] {
   const { plan } = cluster.status ?? {};
   const all = [plan, ...(plan?.also ?? [])].flatMap(
@@ -222,7 +245,8 @@ function userActionsOf(cluster: EtcdCluster): readonly string[] {
 }
 
 /**
- * The advice to run `kubectl etcdc resume` for a cluster that is paused by annotation, in place of the status's longer kubectl command. Otherwise undefined.
+ * The advice to run `kubectl etcdc resume` for a cluster that is paused by annotation, in place of the status's longer
+ * kubectl command. Otherwise undefined.
  */
 const resumeAdviceFor = (cluster: EtcdCluster, reason = ''): string | undefined =>
   reason === 'Paused' && isPausedByAnnotation(cluster)

@@ -16,7 +16,10 @@ export function formatAge(ms: number): string {
   return `${String(Math.floor(seconds / size))}${unit}`;
 }
 
-/** Wraps text to `width` characters. A command between backticks stays on one line, so that it can be copied. Control characters are escaped. */
+/**
+ * Wraps text to `width` characters. A command between backticks stays on one line, so that it can be copied. Control
+ * characters are escaped.
+ */
 export function wrapText(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of (text.match(/(?:`[^`]*`|\S)+/g) ?? []).map(printable)) {

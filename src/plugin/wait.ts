@@ -15,7 +15,10 @@ export const waitOption = {
   wait: { type: 'boolean', does: 'show the progress until the end. Ctrl-C ends only the wait' },
 } as const;
 
-/** What --wait reads from a polled object: whether the operator has finished, its message and its progress. Without a message, no operator has seen it. */
+/**
+ * What --wait reads from a polled object: whether the operator has finished, its message and its progress. Without a
+ * message, no operator has seen it.
+ */
 interface WorkState {
   readonly hasEnded: boolean;
   readonly message?: string | undefined;
@@ -45,7 +48,10 @@ export async function pollUntilEnd<T extends KubeObject>(
 /** How often a failed read is repeated, so that a short outage of Kubernetes does not end a long wait. */
 const maxRetries = 8;
 
-/** Gets a Kubernetes object again with kubectl, and retries failed reads with backoff. Throws a CliError if it was deleted. */
+/**
+ * Gets a Kubernetes object again with kubectl, and retries failed reads with backoff. Throws a CliError if it was
+ * deleted.
+ */
 async function readAgain<T extends KubeObject>({ kubectl }: Invocation, resource: string, { metadata }: T): Promise<T> {
   const { namespace = '', name = '' } = metadata ?? {};
   const get = ['get', `--namespace=${namespace}`, resource, name, '--ignore-not-found', '--output=json'];
@@ -57,7 +63,10 @@ async function readAgain<T extends KubeObject>({ kubectl }: Invocation, resource
   }
 }
 
-/** The lines that --wait prints for unfinished work: its message and progress, or after ten polls without a message, that no operator has seen it. */
+/**
+ * The lines that --wait prints for unfinished work: its message and progress, or after ten polls without a message,
+ * that no operator has seen it.
+ */
 function progressLines({ message, progress, progressPercent }: WorkState, polls: number): readonly string[] {
   if (message === undefined) return polls < 10 ? [] : [noOperatorMessage];
   if (progressPercent !== undefined) return [message, `${String(progressPercent)} %`];

@@ -1,4 +1,5 @@
-// Writes YAML that contains untrusted text. kubectl reads YAML 1.1, where U+0085, U+2028 and U+2029 also end a line. Pure.
+// Writes YAML that contains untrusted text. kubectl reads YAML 1.1, where U+0085, U+2028 and U+2029 also end a line.
+// Pure.
 import { Document, Scalar, visit, type Tags } from 'yaml';
 import { printable } from '../values/printable.ts';
 
@@ -10,8 +11,8 @@ export const yamlComment = (lines: readonly string[]): string =>
 export const yamlString = (text: string): string => escapeUnprintable(JSON.stringify(text));
 
 /**
- * Serializes an object so that YAML 1.1 and 1.2 read the same data. A string has quotes only if it needs them. YAML limits a key to 1024 characters with its
- * escapes.
+ * Serializes an object so that YAML 1.1 and 1.2 read the same data. A string has quotes only if it needs them. YAML
+ * limits a key to 1024 characters with its escapes.
  */
 export function yamlDocument(object: object): string {
   const document = new Document(object, {
@@ -35,7 +36,10 @@ const withoutMergeTag = (tags: Tags): Tags =>
 /** Matches Unicode control, format and other non-printing characters, and the line and paragraph separators. */
 const unprintableRegex = /[\p{C}\p{Zl}\p{Zp}]/gu;
 
-/** Whether a string must be quoted. kubectl reads more forms as numbers than either version of YAML, such as `0X1F` and `0o1_7`. */
+/**
+ * Whether a string must be quoted. kubectl reads more forms as numbers than either version of YAML, such as `0X1F` and
+ * `0o1_7`.
+ */
 const needsQuotes = (text: string): boolean =>
   text === '<<' ||
   text.search(unprintableRegex) >= 0 ||

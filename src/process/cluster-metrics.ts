@@ -35,7 +35,10 @@ function membersByRole({ members = [] }: EtcdClusterStatus): Series {
   );
 }
 
-/** Metric samples with the time at which a cluster last entered each `status.plan` kind and reason. They also show steps that fall between two scrapes. */
+/**
+ * Metric samples with the time at which a cluster last entered each `status.plan` kind and reason. They also show steps
+ * that fall between two scrapes.
+ */
 function planStartSeries({ plan, history = [] }: EtcdClusterStatus): Series {
   const oldestFirst = [...history, plan].flatMap((each) => each ?? []).sort(bySince);
   const newest = new Map(oldestFirst.map((each) => [`${each.kind} ${each.reason}`, each]));

@@ -103,7 +103,10 @@ ${formatTable(rows).join('\n')}
 /** The environment variables of the process. */
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Parses flags and environment. `args`: without the program. `environment`: has POD_NAME and POD_NAMESPACE. Throws a ConfigError. */
+/**
+ * Parses flags and environment. `args`: without the program. `environment`: has POD_NAME and POD_NAMESPACE. Throws a
+ * ConfigError.
+ */
 export function readConfig(
   args: readonly string[],
   environment: Environment,
@@ -194,6 +197,9 @@ function readResolvConf(): string {
   }
 }
 
-/** The cluster domain from the resolv.conf of a Pod, which has the line `search <namespace>.svc.<domain> svc.<domain> <domain>`. */
+/**
+ * The cluster domain from the resolv.conf of a Pod, which has the line `search <namespace>.svc.<domain> svc.<domain>
+ * <domain>`.
+ */
 export const parseClusterDomain = (resolvConf: string): string | undefined =>
   /^search\s.*?\ssvc\.(\S+)/m.exec(resolvConf)?.[1];

@@ -37,11 +37,17 @@ const largeHeapBytes = 200e6;
 /** How often the heap size is checked, to turn V8's memory saver on or off. */
 const heapPollIntervalMs = 10_000;
 
-/** The V8 flag that turns the memory saver on or off. It compacts objects, and gives the empty pages back. In a small heap, that costs much CPU for little. */
+/**
+ * The V8 flag that turns the memory saver on or off. It compacts objects, and gives the empty pages back. In a small
+ * heap, that costs much CPU for little.
+ */
 export const memorySaverFlagFor = (heapBytes: number): string =>
   heapBytes < largeHeapBytes ? '--no-memory-saver-mode' : '--memory-saver-mode';
 
-/** Tunes V8 to the memory limit. Call this first: V8 reads the size of the young generation only at its start, so this can replace the process by a new one. */
+/**
+ * Tunes V8 to the memory limit. Call this first: V8 reads the size of the young generation only at its start, so this
+ * can replace the process by a new one.
+ */
 export function tuneHeap(): void {
   const { execPath, execArgv, argv } = process;
   const flags = nodeFlagsForLimit(process.constrainedMemory(), execArgv);

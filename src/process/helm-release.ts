@@ -1,5 +1,6 @@
-// Gives a Helm release the CRDs that Helm has installed from a folder `crds`. Helm upgrades only objects with the name of the release.
-// A Job of the chart runs this once, with a ServiceAccount of its own. Why: docs/decisions/0026-crds-in-the-chart.md
+// Gives a Helm release the CRDs that Helm has installed from a folder `crds`. Helm upgrades only objects with the name
+// of the release. A Job of the chart runs this once, with a ServiceAccount of its own. Why:
+// docs/decisions/0026-crds-in-the-chart.md
 import { ourPlurals } from '../crd/installed.ts';
 import { group } from '../crd/kinds.ts';
 import type { Kube } from '../kube/kube.ts';
@@ -13,7 +14,10 @@ export interface HelmRelease {
 /** The annotation with which Helm names the release that owns an object. */
 const releaseNameAnnotation = 'meta.helm.sh/release-name';
 
-/** Whether the CRD is from our chart and has no release yet. Not a CRD of another release, nor one that kubectl or Argo CD has applied. */
+/**
+ * Whether the CRD is from our chart and has no release yet. Not a CRD of another release, nor one that kubectl or Argo
+ * CD has applied.
+ */
 const isUnownedChartCRD = ({ labels = {}, annotations = {} }: ObjectMeta): boolean =>
   labels['helm.sh/chart'] === 'etcd-operator-crds' && annotations[releaseNameAnnotation] === undefined;
 

@@ -16,7 +16,8 @@ export interface HistoryMetricValues {
 
 /**
  * The definitions of the gauges for continuous backup.
- * Each has the name after `etcd_operator_cluster_history_`, the field with its value, the divisor for the metric's unit, and the help.
+ * Each has the name after `etcd_operator_cluster_history_`, the field with its value, the divisor for the metric's
+ * unit, and the help.
  */
 const historyMetrics: readonly (readonly [string, keyof HistoryMetricValues, number, string])[] = [
   [

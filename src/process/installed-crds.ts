@@ -1,5 +1,5 @@
-// Compares the installed CRDs with those of this operator, until they fit. Meanwhile this replica takes no Lease and is not Ready. So
-// Kubernetes stops the upgrade here, and the old replica goes on.
+// Compares the installed CRDs with those of this operator, until they fit. Meanwhile this replica takes no Lease and is
+// not Ready. So Kubernetes stops the upgrade here, and the old replica goes on.
 import { crdProblemOf, ourPlurals, type OurPlural } from '../crd/installed.ts';
 import { group } from '../crd/kinds.ts';
 import { isUnauthenticated, KubeError } from '../errors.ts';
@@ -29,7 +29,9 @@ export class InstalledCRDs {
     this.#options = options;
   }
 
-  /** Why the operator waits, and what to do. Undefined if the CRDs fit, or if the operator is not allowed to read them. */
+  /**
+   * Why the operator waits, and what to do. Undefined if the CRDs fit, or if the operator is not allowed to read them.
+   */
   notReadyReason(): string | undefined {
     return this.#problem;
   }
@@ -73,7 +75,10 @@ export class InstalledCRDs {
   }
 }
 
-/** How often the installed CRDs are read while they do not fit. Short, because people often apply CRDs and operator together, in any order. */
+/**
+ * How often the installed CRDs are read while they do not fit. Short, because people often apply CRDs and operator
+ * together, in any order.
+ */
 const pollIntervalMs = 2_000;
 
 /** How to install the CRDs. Without force, Kubernetes refuses the change of a CRD that another tool has installed. */

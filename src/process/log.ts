@@ -17,7 +17,10 @@ export const createLog = (level: string): Logger =>
 /** After this time, a recurring error is logged again. */
 const repeatIntervalMs = 60_000;
 
-/** Returns whether to log an error that recurs every few seconds: true for the first, for each new text of this kind, and again after a minute. */
+/**
+ * Returns whether to log an error that recurs every few seconds: true for the first, for each new text of this kind,
+ * and again after a minute.
+ */
 export function createLogDeduplicator(clock: Clock): (kind: string, text: string) => boolean {
   const lastLogged = new Map<string, { readonly message: string; readonly at: number }>();
   return (kind, message) => {
@@ -29,6 +32,9 @@ export function createLogDeduplicator(clock: Clock): (kind: string, text: string
   };
 }
 
-/** The log fields of an error. For the API server, its message is enough. Any other error is a fault of the operator, so the log needs its stack. */
+/**
+ * The log fields of an error. For the API server, its message is enough. Any other error is a fault of the operator, so
+ * the log needs its stack.
+ */
 export const errorLogFields = (error: unknown): { why: string } | { err: unknown } =>
   error instanceof KubeError ? { why: error.message } : { err: error };

@@ -46,7 +46,9 @@ function registerNodeMetrics(register: Registry): void {
   }
 }
 
-/** The metrics that depend on this replica's shards: only the replica that owns a namespace has values for its objects. */
+/**
+ * The metrics that depend on this replica's shards: only the replica that owns a namespace has values for its objects.
+ */
 function shardGauges(registers: Registry[]) {
   const of = metricConfigFactory(registers);
   const leading = new Gauge(of('leading', '1 while this replica holds the Lease. The others work, too.', []));

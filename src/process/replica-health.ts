@@ -14,7 +14,10 @@ export interface ReplicaHealth {
 /** How long watches may be down. They break whenever an API server restarts, and open again within 10 s. */
 const watchOutageToleranceMs = 30_000;
 
-/** Returns a stateful check: the replica can work unless a reconcile hangs, or its watches stay down while the API server answers. */
+/**
+ * Returns a stateful check: the replica can work unless a reconcile hangs, or its watches stay down while the API
+ * server answers.
+ */
 export function createCanWorkCheck(): (fitness: ReplicaHealth) => boolean {
   /** When the watches last worked, or the API server was unreachable. Undefined: this replica has never watched. */
   let excusedAt: number | undefined;

@@ -1,4 +1,5 @@
-// Metrics on which cluster costs most, and whether the operator keeps up. A reconcile only adds numbers: the series are made when Prometheus scrapes.
+// Metrics on which cluster costs most, and whether the operator keeps up. A reconcile only adds numbers: the series are
+// made when Prometheus scrapes.
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { priorities, type Priority } from '../kube/queue/priority-queues.ts';
 import type { RequestCounts } from '../kube/request-counts.ts';
@@ -40,8 +41,8 @@ export function costCounters(registers: Registry[]) {
   for (const registry of registers) made.forEach((counter) => registry.registerMetric(counter));
   return {
     /**
-     * Starts or stops tracking a cluster (`namespace/name`). Only tracked ones have series, so the reconcile that finds a cluster deleted does not bring them
-     * back.
+     * Starts or stops tracking a cluster (`namespace/name`). Only tracked ones have series, so the reconcile that finds
+     * a cluster deleted does not bring them back.
      */
     show(key: string, exists: boolean): void {
       if (!exists) costs.delete(key);

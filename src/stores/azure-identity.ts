@@ -11,10 +11,16 @@ import type { RetryPolicy } from './retry.ts';
 import { httpAgentFor } from './proxy.ts';
 import { isTransientStatus, tokenProvider, type TokenError } from './tokens.ts';
 
-/** Whether the Pod uses Workload Identity: Azure sets this variable in Pods that have its label. Otherwise the node's managed identity is used. */
+/**
+ * Whether the Pod uses Workload Identity: Azure sets this variable in Pods that have its label. Otherwise the node's
+ * managed identity is used.
+ */
 const hasWorkloadIdentity = (): boolean => process.env['AZURE_FEDERATED_TOKEN_FILE'] !== undefined;
 
-/** The credential of the Pod's Workload Identity, or of the node's managed identity. Its `getToken` throws a `TokenError`. */
+/**
+ * The credential of the Pod's Workload Identity, or of the node's managed identity. Its `getToken` throws a
+ * `TokenError`.
+ */
 export function azureCloudIdentity(connecting: TokenCredentialOptions, policy: RetryPolicy): TokenCredential {
   // No retries here: the request to the store is retried, and the token request with it.
   const options = { ...connecting, retryOptions: { maxRetries: 0 } };
@@ -43,7 +49,10 @@ function managedIdentityCredential(options: TokenCredentialOptions): TokenCreden
   return new ManagedIdentityCredential({ ...options, ...(clientId ? { clientId } : {}), agent: new Agent() });
 }
 
-/** Classifies a failure to get an Azure token. Of a failed lookup of a tenant's endpoints, the library keeps only a code in its message. */
+/**
+ * Classifies a failure to get an Azure token. Of a failed lookup of a tenant's endpoints, the library keeps only a code
+ * in its message.
+ */
 export const azureTokenFailure = (error: TokenError): StoreFailure =>
   error.message.startsWith('endpoints_resolution_error') ? unknownTenantFailure : classifyTokenRequestError(error);
 

@@ -7,7 +7,10 @@ export type AzureSecret =
   | { readonly kind: 'Key'; readonly accountName: string | undefined; readonly accountKey: string }
   | { readonly kind: 'SAS'; readonly token: URLSearchParams };
 
-/** The accepted key names in the Secret: ours first, then those of Azure's CSI drivers, its `az` command, Velero, Flux and Gardener. */
+/**
+ * The accepted key names in the Secret: ours first, then those of Azure's CSI drivers, its `az` command, Velero, Flux
+ * and Gardener.
+ */
 const secretKeyNames = {
   accountName: ['accountName', 'azurestorageaccountname', 'AZURE_STORAGE_ACCOUNT', 'storageAccount'],
   accountKey: [
@@ -52,7 +55,10 @@ const describeMissingKeys = (keys: readonly string[]): string =>
 const connectionStringValue = (connection: string, name: string): string | undefined =>
   new RegExp(`(?:^|;)\\s*${name}=([^;]+)`).exec(connection)?.[1];
 
-/** Parses a SAS token as people paste it: alone, after a question mark, in a URL or a connection string, in quotes, or from a web page. */
+/**
+ * Parses a SAS token as people paste it: alone, after a question mark, in a URL or a connection string, in quotes, or
+ * from a web page.
+ */
 export function parseSasToken(pasted: string): URLSearchParams {
   const text = pasted.replace(/["'\s]/g, '').replace(/&amp;|\\u0026/g, '&');
   const query = connectionStringValue(text, 'SharedAccessSignature') ?? text;
@@ -63,7 +69,10 @@ export function parseSasToken(pasted: string): URLSearchParams {
   return token;
 }
 
-/** Why Azure would refuse a SAS token, judged by its own fields: it has expired, is not valid yet, or is for one blob only. Otherwise undefined. */
+/**
+ * Why Azure would refuse a SAS token, judged by its own fields: it has expired, is not valid yet, or is for one blob
+ * only. Otherwise undefined.
+ */
 export function sasTokenProblem(token: URLSearchParams, now: number): string | undefined {
   const timeOf = (name: string): number => Date.parse(token.get(name) ?? '');
   const shown = (time: number): string => new Date(time).toISOString().replace('.000', '');

@@ -1,5 +1,5 @@
-// Azure Blob Storage. The library uploads, but its requests are retried here: it has no timeout for a part, and does not retry after proxy responses such as
-// 502.
+// Azure Blob Storage. The library uploads, but its requests are retried here: it has no timeout for a part, and does
+// not retry after proxy responses such as 502.
 import { Readable } from 'node:stream';
 import {
   AnonymousCredential,
@@ -87,7 +87,10 @@ type SendRequest = (request: WebResource, next: RequestPolicy) => ReturnType<Req
 /** Creates a container client that sends its requests through the given function. */
 type ContainerClientFactory = (send: SendRequest) => ContainerClient;
 
-/** Dummy proxy settings. Without them the library reads HTTPS_PROXY, and throws at forms that other programs accept. Our HTTP agents make all connections. */
+/**
+ * Dummy proxy settings. Without them the library reads HTTPS_PROXY, and throws at forms that other programs accept. Our
+ * HTTP agents make all connections.
+ */
 const proxyOptions = { host: 'http://unused.invalid', port: 80 };
 
 /** Returns a function that creates Azure container clients, with our HTTP agent and without the SDK's retries. */
@@ -105,7 +108,10 @@ function containerClientFactory(
   };
 }
 
-/** Returns a function that writes a blob with one request. It names the tier Hot, because the default of the account can be Cool or Cold. */
+/**
+ * Returns a function that writes a blob with one request. It names the tier Hot, because the default of the account can
+ * be Cool or Cold.
+ */
 function blobPutter(containerWith: ContainerClientFactory): NonNullable<StoreClient['put']> {
   let hasTiers = true;
   return async (name, bytes, ask) => {
@@ -125,7 +131,9 @@ function blobPutter(containerWith: ContainerClientFactory): NonNullable<StoreCli
   };
 }
 
-/** Starts a download, and intercepts the response: the library rejects one without Content-Length, which proxies send. */
+/**
+ * Starts a download, and intercepts the response: the library rejects one without Content-Length, which proxies send.
+ */
 async function downloadBlob(
   containerWith: ContainerClientFactory,
   name: string,
@@ -180,7 +188,10 @@ function credentialsFromSecret(found: AzureSecret, secret: string, serviceURL: s
   };
 }
 
-/** The Azure Blob Storage credentials for a shared access signature (SAS) token, with advice for its authorization errors. */
+/**
+ * The Azure Blob Storage credentials for a shared access signature (SAS) token, with advice for its authorization
+ * errors.
+ */
 function credentialsFromSasToken(token: URLSearchParams, secret: string): AzureCredentials {
   const signature = token.get('sig') ?? '';
   const advise = adviceByErrorCode({

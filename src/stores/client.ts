@@ -1,11 +1,12 @@
-// The interface that each storage backend implements. `RetryingStore` turns it into a `Store`: it adds timeouts and retries, and translates errors.
+// The interface that each storage backend implements. `RetryingStore` turns it into a `Store`: it adds timeouts and
+// retries, and translates errors.
 import type { StoreFailure } from './failures.ts';
 import type { RetryRequest } from './retry.ts';
 import type { StoredObject } from './store.ts';
 
 /**
- * The interface of a backup storage backend, such as S3. A method that takes a signal makes one attempt. One that needs several requests
- * sends each through the retry function `ask`. All throw their library's errors or a StoreError.
+ * The interface of a backup storage backend, such as S3. A method that takes a signal makes one attempt. One that needs
+ * several requests sends each through the retry function `ask`. All throw their library's errors or a StoreError.
  */
 export interface StoreClient {
   write(name: string, body: AsyncIterable<Uint8Array>, writing: StoreWriteOptions): Promise<void>;
@@ -20,7 +21,10 @@ export interface StoreClient {
   readonly failureOf: (error: unknown) => StoreFailure;
   /** Values to redact from error messages. An account name or a key ID is not a secret. */
   readonly secrets: readonly string[];
-  /** True for a volume, where no response can get lost. So a write that failed is not durable, even if its object can be read. */
+  /**
+   * True for a volume, where no response can get lost. So a write that failed is not durable, even if its object can be
+   * read.
+   */
   readonly isLocal?: boolean;
 }
 
@@ -43,7 +47,9 @@ export interface Download {
   readonly body: AsyncIterable<Uint8Array>;
 }
 
-/** The start offset of a response and the size of the whole object, from the headers Content-Range and Content-Length. */
+/**
+ * The start offset of a response and the size of the whole object, from the headers Content-Range and Content-Length.
+ */
 export function parseContentRange(
   range: string | undefined,
   length: number | string | undefined,

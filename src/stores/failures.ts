@@ -1,4 +1,5 @@
-// Converts errors of store clients to a StoreError: a code that decides what follows, and the store's message with secrets redacted.
+// Converts errors of store clients to a StoreError: a code that decides what follows, and the store's message with
+// secrets redacted.
 import { StoreError, type StoreCode } from '../errors.ts';
 import { truncate } from '../values/sentence.ts';
 import { isProxyError, proxyPasswords } from './proxy.ts';
@@ -23,7 +24,10 @@ interface ErrorClassifier {
   readonly secrets: readonly string[];
 }
 
-/** Converts any client error to a StoreError. `missing` is the code for status 404, which mostly means that the bucket is missing. */
+/**
+ * Converts any client error to a StoreError. `missing` is the code for status 404, which mostly means that the bucket
+ * is missing.
+ */
 export function toStoreError(error: unknown, { failureOf, secrets }: ErrorClassifier, missing?: StoreCode): StoreError {
   if (error instanceof StoreError) return error;
   const own = failureOf(error);
@@ -137,7 +141,10 @@ function causesOf(error: unknown, depth = 4): readonly NodeErrorFields[] {
   return [error, ...[cause, errors].flat().flatMap((inner) => causesOf(inner, depth - 1))];
 }
 
-/** The HTTP status of a failed proxy CONNECT. Falls back on the message: Google's and Azure's libraries keep only the code and message of this error. */
+/**
+ * The HTTP status of a failed proxy CONNECT. Falls back on the message: Google's and Azure's libraries keep only the
+ * code and message of this error.
+ */
 const proxyTunnelStatus = (error: NodeErrorFields): number | undefined =>
   error.statusCode ?? (Number(/HTTP\/1\.\d (\d{3})/.exec(clientErrorMessage(error))?.[1]) || undefined);
 
@@ -192,7 +199,10 @@ function formatFailure(
   return `${truncate(`${whole.replace(/[\s.:]+$/, '')}.`, maxStoreMessageLength - advice.length - 1)} ${advice}`;
 }
 
-/** The message of an error. Unwraps the AggregateError without a message that Node.js throws after trying all addresses of a host. */
+/**
+ * The message of an error. Unwraps the AggregateError without a message that Node.js throws after trying all addresses
+ * of a host.
+ */
 export function clientErrorMessage(error: unknown): string {
   const { message, errors }: { message?: unknown; errors?: unknown } = Object(error);
   if (typeof message !== 'string') return String(error);

@@ -7,7 +7,10 @@ import type { RetryPolicy } from './retry.ts';
 import { readSecretKey } from './secret.ts';
 import { isTransientStatus, tokenProvider, type TokenError } from './tokens.ts';
 
-/** The Secret keys that can hold a Google service account key: ours first, then those in the instructions of Google, Velero, Flux and Gardener. */
+/**
+ * The Secret keys that can hold a Google service account key: ours first, then those in the instructions of Google,
+ * Velero, Flux and Gardener.
+ */
 const serviceAccountKeyNames = [
   'serviceAccount.json',
   'key.json',
@@ -29,11 +32,15 @@ export async function readServiceAccountKey(folder: string, secret: string): Pro
   }
 }
 
-/** A dummy Google Cloud project ID. It keeps the libraries from looking up a project, which can fail. No request for objects needs one. */
+/**
+ * A dummy Google Cloud project ID. It keeps the libraries from looking up a project, which can fail. No request for
+ * objects needs one.
+ */
 export const placeholderProjectId = 'none';
 
 /**
- * Returns a function that gets Google authorization headers for a service account key, or else the Pod's cloud identity. That function throws a `TokenError`.
+ * Returns a function that gets Google authorization headers for a service account key, or else the Pod's cloud
+ * identity. That function throws a `TokenError`.
  */
 export function authHeadersProvider(
   account: JWTInput | undefined,
@@ -51,7 +58,8 @@ export function authHeadersProvider(
     });
     return async () => {
       const client = await auth.getClient();
-      // Workload Identity Federation would exchange its token on a connection of its own, with another reading of NO_PROXY.
+      // Workload Identity Federation would exchange its token on a connection of its own, with another reading of
+      // NO_PROXY.
       Object.assign(Object(Object(client).stsCredential), { transporter: client.transporter });
       return client.getRequestHeaders();
     };

@@ -1,4 +1,5 @@
-// Uploads to Google Cloud Storage. The resumable upload of the library keeps a piece of each part until its end: 2 GB of memory for 100 GiB.
+// Uploads to Google Cloud Storage. The resumable upload of the library keeps a piece of each part until its end: 2 GB
+// of memory for 100 GiB.
 import { createHash, randomUUID } from 'node:crypto';
 import { CRC32C } from '@google-cloud/storage';
 import type { gaxios } from 'google-auth-library';
@@ -7,7 +8,10 @@ import type { StoreWriteOptions } from './client.ts';
 import { partSizeFor, partTimeoutFactor, splitIntoParts, bodyWithProgress } from './parts.ts';
 import type { RetryRequest } from './retry.ts';
 
-/** A function that sends one request to Google Cloud Storage, without retries. Throws an error with its `status` if that is 400 or more. */
+/**
+ * A function that sends one request to Google Cloud Storage, without retries. Throws an error with its `status` if that
+ * is 400 or more.
+ */
 export type SendGcsRequest = <T>(request: gaxios.GaxiosOptions) => Promise<gaxios.GaxiosResponse<T>>;
 
 /** A resumable upload to Google Cloud Storage: its URL, and how to send and retry its requests. */
@@ -17,7 +21,10 @@ interface UploadSession {
   readonly ask: RetryRequest;
 }
 
-/** Writes one object with one request. It names the storage class, because the default of the bucket can be Nearline or colder. */
+/**
+ * Writes one object with one request. It names the storage class, because the default of the bucket can be Nearline or
+ * colder.
+ */
 export async function putToGcs(
   send: SendGcsRequest,
   uploads: string,
@@ -86,7 +93,9 @@ export async function uploadToGcs(
   await sendPart(session, last, start, crc.toString());
 }
 
-/** Passes the body through and updates the CRC, chunk by chunk: summing a whole part would hold up the one in flight. */
+/**
+ * Passes the body through and updates the CRC, chunk by chunk: summing a whole part would hold up the one in flight.
+ */
 async function* withCrc32c(body: AsyncIterable<Uint8Array>, crc: CRC32C): AsyncGenerator<Uint8Array> {
   for await (const piece of body) {
     crc.update(Buffer.from(piece.buffer, piece.byteOffset, piece.length));
@@ -95,7 +104,8 @@ async function* withCrc32c(body: AsyncIterable<Uint8Array>, crc: CRC32C): AsyncG
 }
 
 /**
- * Uploads one part to Google Cloud Storage. With the object's CRC, it is the last. A part can be resent as it is: the store ignores bytes that it has already.
+ * Uploads one part to Google Cloud Storage. With the object's CRC, it is the last. A part can be resent as it is: the
+ * store ignores bytes that it has already.
  */
 async function sendPart(
   { url, send, ask }: UploadSession,

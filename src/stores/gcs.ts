@@ -88,7 +88,10 @@ async function listObjects(
   }
 }
 
-/** Returns a function that sends one request to Google Cloud Storage with authorization headers, and throws for an error status. */
+/**
+ * Returns a function that sends one request to Google Cloud Storage with authorization headers, and throws for an error
+ * status.
+ */
 function authorizedSender(authorize: () => Promise<Headers>, agent: (url: URL) => Agent): SendGcsRequest {
   const client = new gaxios.Gaxios({ agent });
   return async <T>(request: gaxios.GaxiosOptions) => {

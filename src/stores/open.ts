@@ -1,4 +1,5 @@
-// Opens the store of a destination. The client of a store is loaded only where it is used: each costs 16 to 27 MB of memory.
+// Opens the store of a destination. The client of a store is loaded only where it is used: each costs 16 to 27 MB of
+// memory.
 import type { Destination } from '../crd/schema/destination.ts';
 import { Bug } from '../errors.ts';
 import type { StoreClient } from './client.ts';

@@ -1,22 +1,29 @@
-// Cuts a stream into parts of one size. A few buffers are used again and again: a new one for each part costs 1.6 times the CPU.
+// Cuts a stream into parts of one size. A few buffers are used again and again: a new one for each part costs 1.6 times
+// the CPU.
 import { Readable } from 'node:stream';
 import { StoreError } from '../errors.ts';
 
 const mebibyte = 1 << 20;
 /** The smallest part size of a multipart upload. */
 export const minPartBytes = 8 * mebibyte;
-/** The most parts of a multipart upload. This and `maxObjectBytes` are the limits of S3. Those of the other stores are no lower. */
+/**
+ * The most parts of a multipart upload. This and `maxObjectBytes` are the limits of S3. Those of the other stores are
+ * no lower.
+ */
 export const maxParts = 10_000;
 /** The size of the largest object that S3 can store: 5 TiB. */
 const maxObjectBytes = 5 * 2 ** 40;
-/** Multiplies a snapshot's expected size when the part size is chosen: incompressible data grows a little, and the database grows until its snapshot begins. */
+/**
+ * Multiplies a snapshot's expected size when the part size is chosen: incompressible data grows a little, and the
+ * database grows until its snapshot begins.
+ */
 const sizeHeadroomFactor = 1.1;
 /** The memory that the agent needs besides its part buffers. */
 const baseMemoryBytes = 128 * mebibyte;
 
 /**
- * Chooses the part size of a multipart upload: one for all parts, because some stores refuse others. Throws `Refused` for an upload that would otherwise fail
- * only near its end. `memory` is the limit of the container, or 0.
+ * Chooses the part size of a multipart upload: one for all parts, because some stores refuse others. Throws `Refused`
+ * for an upload that would otherwise fail only near its end. `memory` is the limit of the container, or 0.
  */
 export function partSizeFor(expectedSize = 0, memory = process.constrainedMemory()): number {
   if (expectedSize > maxObjectBytes) throw new StoreError('Refused', 'An object in a store has at most 5 TiB');
@@ -28,7 +35,10 @@ export function partSizeFor(expectedSize = 0, memory = process.constrainedMemory
   throw new StoreError('Refused', `This database needs parts of ${size / mebibyte} MiB. ${advice}`);
 }
 
-/** Sends each part of a multipart upload, numbered from 1, while the next ones are filled. After an error it waits for the parts in flight, and then throws. */
+/**
+ * Sends each part of a multipart upload, numbered from 1, while the next ones are filled. After an error it waits for
+ * the parts in flight, and then throws.
+ */
 export async function sendParts(
   parts: AsyncIterable<Uint8Array>,
   send: (part: Uint8Array, number: number) => Promise<void>,
@@ -53,10 +63,16 @@ export async function sendParts(
 /** How many part buffers a multipart upload reuses. Two parts are in flight while the third is filled. */
 const partBufferCount = 3;
 
-/** The size up to which an upload gets a small buffer. Allocating a whole part for a manifest causes a full garbage collection. */
+/**
+ * The size up to which an upload gets a small buffer. Allocating a whole part for a manifest causes a full garbage
+ * collection.
+ */
 export const smallBodyBytes = 1 << 17;
 
-/** Splits a body into parts of this size, except the last. An empty body is one empty part. A part is overwritten `partBufferCount` parts later. */
+/**
+ * Splits a body into parts of this size, except the last. An empty body is one empty part. A part is overwritten
+ * `partBufferCount` parts later.
+ */
 export async function* splitIntoParts(body: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
   const ring: Buffer[] = [];
   let count = 0;
@@ -83,7 +99,10 @@ export async function* splitIntoParts(body: AsyncIterable<Uint8Array>, size: num
   if (filled > 0 || count === 0) yield buffer().subarray(0, filled);
 }
 
-/** Multiplies the idle timeout for an upload's part: its end is still in the buffers of the system and of proxies when the last byte has left the agent. */
+/**
+ * Multiplies the idle timeout for an upload's part: its end is still in the buffers of the system and of proxies when
+ * the last byte has left the agent.
+ */
 export const partTimeoutFactor = 2;
 
 /** The size of the chunks in which an upload's part is sent, each of which counts as progress. */

@@ -1,5 +1,6 @@
-// Connects to a store directly, or through the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY name. Node makes the connections. Its own parsing of NO_PROXY
-// knows neither CIDR ranges nor subdomains, and people write both for the other programs in a cluster.
+// Connects to a store directly, or through the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY name. Node makes the
+// connections. Its own parsing of NO_PROXY knows neither CIDR ranges nor subdomains, and people write both for the
+// other programs in a cluster.
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent, type AgentOptions } from 'node:https';
 import { BlockList, isIP } from 'node:net';
@@ -33,7 +34,9 @@ export function proxyFor(url: URL, environment: Environment = process.env): URL 
   throw new StoreError('Refused', `${variable} must be a URL ${form}`);
 }
 
-/** Cloud metadata services, which are never proxied: they identify the caller, so a proxy would get its own identity. */
+/**
+ * Cloud metadata services, which are never proxied: they identify the caller, so a proxy would get its own identity.
+ */
 const metadataServiceHosts = ['169.254.0.0/16', 'fd00:ec2::/32', 'metadata.google.internal'];
 
 /** The trimmed value of an environment variable, under its name in upper or lower case. Empty if it is not set. */
@@ -52,7 +55,10 @@ function parseProxyURL(value: string): URL | undefined {
   return proxy;
 }
 
-/** Whether a NO_PROXY entry matches the URL: `*`, an address, a CIDR range, or a domain with its subdomains. Addresses and domains can have a port. */
+/**
+ * Whether a NO_PROXY entry matches the URL: `*`, an address, a CIDR range, or a domain with its subdomains. Addresses
+ * and domains can have a port.
+ */
 function matchesNoProxyEntry(entry: string, url: URL): boolean {
   if (entry === '*') return true;
   const [, name = entry, port] = /^(\[.*\]|[^:]*):(\d+)$/.exec(entry) ?? [];
@@ -89,7 +95,10 @@ const configuredProxies = (): readonly URL[] =>
 export const proxyPasswords = (): readonly string[] =>
   configuredProxies().flatMap(({ password }) => [password, unescape(password)]);
 
-/** Whether a Node.js network error is about a configured proxy, judged by the name that DNS was asked for, or the address that did not answer. */
+/**
+ * Whether a Node.js network error is about a configured proxy, judged by the name that DNS was asked for, or the
+ * address that did not answer.
+ */
 export const isProxyError = ({
   hostname,
   address,

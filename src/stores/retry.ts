@@ -7,7 +7,10 @@ import { StoreError } from '../errors.ts';
 export interface RetryPolicy {
   /** How long a failing request is retried. */
   readonly outageMs: number;
-  /** The idle timeout: a request without progress for so long is aborted. It doubles for the next attempt, because the store is possibly just slow. */
+  /**
+   * The idle timeout: a request without progress for so long is aborted. It doubles for the next attempt, because the
+   * store is possibly just slow.
+   */
   readonly silenceMs: number;
   /** The maximum backoff between two attempts. */
   readonly pauseMs: number;
@@ -24,8 +27,8 @@ export const defaultRetryPolicy: RetryPolicy = {
 };
 
 /**
- * Retries a request until it succeeds, or until retrying is of no use. Then it throws the last error. The request calls `alive` when it makes progress.
- * `slowness` multiplies its idle timeout.
+ * Retries a request until it succeeds, or until retrying is of no use. Then it throws the last error. The request calls
+ * `alive` when it makes progress. `slowness` multiplies its idle timeout.
  */
 export type RetryRequest = <T>(
   request: (signal: AbortSignal, alive: () => void) => Promise<T>,

@@ -1,5 +1,5 @@
-// Turns a client into a `Store`: each call has a timeout, short outages are retried, a download resumes at its last byte, and a write whose last response got
-// lost is verified by reading it back.
+// Turns a client into a `Store`: each call has a timeout, short outages are retried, a download resumes at its last
+// byte, and a write whose last response got lost is verified by reading it back.
 import { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 import { StoreError } from '../errors.ts';
@@ -53,8 +53,8 @@ export class RetryingStore implements Store {
   }
 
   /**
-   * Whether a write that reported an error has stored its body after all. After a lost response, the retry of the last request fails in many ways. Only the
-   * content tells whose object has the name.
+   * Whether a write that reported an error has stored its body after all. After a lost response, the retry of the last
+   * request fails in many ways. Only the content tells whose object has the name.
    */
   async #isStored(name: string, content: SizeAndCrc): Promise<boolean> {
     if (this.#client.isLocal === true) return false;
@@ -70,7 +70,10 @@ export class RetryingStore implements Store {
     return found.size === content.size && found.crc === content.crc;
   }
 
-  /** Streams an object. This outer generator keeps a consumer's error, which streams throw into a generator, from looking like one of the store. */
+  /**
+   * Streams an object. This outer generator keeps a consumer's error, which streams throw into a generator, from
+   * looking like one of the store.
+   */
   async *read(name: string): AsyncGenerator<Uint8Array> {
     for await (const piece of this.#download(name)) yield piece;
   }
@@ -126,7 +129,10 @@ export class RetryingStore implements Store {
     }
   };
 
-  /** How long to retry after this error. Shorter before the first response: nothing is lost by giving up, and a mistake is more likely than an outage. */
+  /**
+   * How long to retry after this error. Shorter before the first response: nothing is lost by giving up, and a mistake
+   * is more likely than an outage.
+   */
   #retryDurationMs(error: unknown): number {
     if (this.#client.failureOf(error).status !== undefined) this.#hasAnswered = true;
     if (toStoreError(error, this.#client).code !== 'Unreachable') return 0;
@@ -217,8 +223,8 @@ class SizeAndCrc {
 }
 
 /**
- * Wraps an upload body, and records its size, CRC and error, because clients wrap that error in their own. This is no generator: streams throw the error of a
- * store into a generator, where it looks like one of the body.
+ * Wraps an upload body, and records its size, CRC and error, because clients wrap that error in their own. This is no
+ * generator: streams throw the error of a store into a generator, where it looks like one of the body.
  */
 class TrackedBody implements AsyncIterable<Uint8Array> {
   readonly #body: AsyncIterable<Uint8Array>;

@@ -47,7 +47,10 @@ export interface S3Bucket {
   ): Promise<O>;
 }
 
-/** Creates the connection to an S3 bucket, with its credentials, CA and proxy. Without a configured region, it learns that from errors. */
+/**
+ * Creates the connection to an S3 bucket, with its credentials, CA and proxy. Without a configured region, it learns
+ * that from errors.
+ */
 export async function connectToBucket(
   details: S3Destination,
   folders: SecretFolders,
@@ -68,7 +71,10 @@ export async function connectToBucket(
     credentials: keys ?? awsCredentialsProvider(region, ca, silenceMs),
     requestHandler: handler,
   });
-  /** Adopts the bucket's region if the error names it. True if that, or a corrected clock skew, makes a retry worthwhile. */
+  /**
+   * Adopts the bucket's region if the error names it. True if that, or a corrected clock skew, makes a retry
+   * worthwhile.
+   */
   function learnsFrom(error: unknown): boolean {
     const { region: bucketRegion, hasSetClock } = parseS3Error(error);
     if (bucketRegion === undefined || details.region !== undefined) return hasSetClock;
@@ -99,12 +105,16 @@ export async function connectToBucket(
   };
 }
 
-/** The AWS SDK client settings for an S3 destination: its endpoint and path style, no retries, and only required checksums. */
+/**
+ * The AWS SDK client settings for an S3 destination: its endpoint and path style, no retries, and only required
+ * checksums.
+ */
 const s3ClientConfig = ({ endpoint, pathStyle }: S3Destination): S3ClientConfig => ({
   ...(endpoint === undefined ? {} : { endpoint }),
   forcePathStyle: pathStyle,
   maxAttempts: 1,
-  // The upload chooses its checksums. A download has a digest in its manifest, which also holds for one of several ranges.
+  // The upload chooses its checksums. A download has a digest in its manifest, which also holds for one of several
+  // ranges.
   requestChecksumCalculation: 'WHEN_REQUIRED',
   responseChecksumValidation: 'WHEN_REQUIRED',
   // Some proxies refuse the header Expect.
@@ -130,13 +140,16 @@ async function readCA(folder: string, secret: string): Promise<string> {
   throw new StoreError('Refused', `ca.crt of the Secret ${secret} has no certificate in the form PEM`);
 }
 
-/** TLS options that trust this CA. As in the stores' own tools, it need not be a root, and can be the certificate of the store itself. */
+/**
+ * TLS options that trust this CA. As in the stores' own tools, it need not be a root, and can be the certificate of the
+ * store itself.
+ */
 const tlsOptionsForCA = (ca: string | undefined, others: readonly string[] = []): AgentOptions =>
   ca === undefined ? {} : { ca: [...others, ca], allowPartialTrustChain: true };
 
 /**
- * Returns a function that gets AWS credentials from the Pod's cloud identity. Uses its own client: the token service has a public CA, unless it is part of the
- * store or behind the same proxy.
+ * Returns a function that gets AWS credentials from the Pod's cloud identity. Uses its own client: the token service
+ * has a public CA, unless it is part of the store or behind the same proxy.
  */
 function awsCredentialsProvider(region: string, ca: string | undefined, silenceMs: number) {
   const requestHandler = new ProxyAwareHandler(
@@ -199,7 +212,10 @@ class ProxyAwareHandler extends NodeHttpHandler {
   }
 }
 
-/** The body of an S3 list response. Throws for a web page or an empty body, which the AWS SDK would read as a last page without objects. */
+/**
+ * The body of an S3 list response. Throws for a web page or an empty body, which the AWS SDK would read as a last page
+ * without objects.
+ */
 async function validatedListBody(response: Response, { query }: Request): Promise<Readable> {
   const body = await buffer(response.body);
   if (response.headers['content-type']?.startsWith('text/html') === true)

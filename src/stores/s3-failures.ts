@@ -20,7 +20,10 @@ export class IdentityError extends Error {
   }
 }
 
-/** The error when an S3 request gets no response. Records the host name, which the AWS SDK derives from several settings. */
+/**
+ * The error when an S3 request gets no response. Records the host name, which the AWS SDK derives from several
+ * settings.
+ */
 export class ConnectionError extends Error {
   readonly host: string;
 
@@ -50,7 +53,9 @@ interface S3ErrorResponse {
   readonly hasSetClock: boolean;
 }
 
-/** Extracts the HTTP status, the S3 error name, the bucket's region and any clock skew correction from an AWS SDK error. */
+/**
+ * Extracts the HTTP status, the S3 error name, the bucket's region and any clock skew correction from an AWS SDK error.
+ */
 export function parseS3Error(error: unknown): S3ErrorResponse {
   const thrown: SdkErrorFields = Object(error);
   const { httpStatusCode: status, clockSkewCorrected: hasSetClock = false } = thrown.$metadata ?? {};
@@ -111,7 +116,9 @@ export function classifyS3Error(error: unknown, details: S3Destination): StoreFa
   };
 }
 
-/** Records the class of the failed S3 command on its error, because most stores do not say which permission is missing. */
+/**
+ * Records the class of the failed S3 command on its error, because most stores do not say which permission is missing.
+ */
 export const tagWithCommand = (error: unknown, request: object): unknown =>
   Object.defineProperty(error, 'request', { value: request.constructor, configurable: true });
 
@@ -174,7 +181,9 @@ const adviceByName: ReadonlyMap<string, string> = new Map([
   ['InvalidObjectState', 'Bring the object back from its archive tier'],
 ]);
 
-/** Whether the access keys themselves are invalid: the store refuses each request with them, whatever their permissions. */
+/**
+ * Whether the access keys themselves are invalid: the store refuses each request with them, whatever their permissions.
+ */
 export const isCredentialsError = (error: unknown): boolean =>
   adviceByName.get(parseS3Error(error).name ?? '') === credentialsAdvice;
 

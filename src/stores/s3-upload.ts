@@ -1,5 +1,5 @@
-// Writes an object to S3, with the options that the bucket accepts. The upload is our own, because `@aws-sdk/lib-storage` copies each part, and returns before
-// it has aborted a failed upload.
+// Writes an object to S3, with the options that the bucket accepts. The upload is our own, because
+// `@aws-sdk/lib-storage` copies each part, and returns before it has aborted a failed upload.
 import { createHash } from 'node:crypto';
 import {
   AbortMultipartUploadCommand,
@@ -25,7 +25,10 @@ import {
   type S3Destination,
 } from './s3-failures.ts';
 
-/** Streams a new object to S3: with one request if it is smaller than a part, otherwise as a multipart upload, which is aborted on failure. */
+/**
+ * Streams a new object to S3: with one request if it is smaller than a part, otherwise as a multipart upload, which is
+ * aborted on failure.
+ */
 export async function uploadToS3(
   bucket: S3Bucket,
   name: string,
@@ -52,7 +55,10 @@ export async function uploadToS3(
 export const putToS3 = (bucket: S3Bucket, name: string, bytes: Uint8Array, ask: RetryRequest): Promise<void> =>
   new S3Upload(bucket, name, ask, 'Default').putObject(bytes);
 
-/** Which S3 storage class to try first. Manifests and segments get the default: infrequent-access classes bill a minimum size and duration. */
+/**
+ * Which S3 storage class to try first. Manifests and segments get the default: infrequent-access classes bill a minimum
+ * size and duration.
+ */
 type PreferredClass = 'Default' | 'Configured';
 
 /** The kind of checksum that an S3 upload sends. */
@@ -102,7 +108,8 @@ class S3Upload {
       ),
     ).catch(async (error: unknown) => {
       if (!(error instanceof ConnectionError)) throw error;
-      // A store can refuse and hang up while the body is on its way. Then Node reports only the broken connection, and a list shows the cause.
+      // A store can refuse and hang up while the body is on its way. Then Node reports only the broken connection, and
+      // a list shows the cause.
       const refusal = await this.#throwIfExists();
       throw isCredentialsError(refusal) ? refusal : error;
     });
@@ -157,8 +164,8 @@ class S3Upload {
   }
 
   /**
-   * Throws `Exists` if a list shows the object, for stores that refuse or ignore If-None-Match. Names are unique by themselves, so credentials that cannot list
-   * are no obstacle: this then resolves to the error of the list.
+   * Throws `Exists` if a list shows the object, for stores that refuse or ignore If-None-Match. Names are unique by
+   * themselves, so credentials that cannot list are no obstacle: this then resolves to the error of the list.
    */
   async #throwIfExists(): Promise<unknown> {
     const { Bucket, Key } = this.#object;
@@ -169,7 +176,10 @@ class S3Upload {
     return undefined;
   }
 
-  /** Aborts the multipart upload. Tries once and never throws: the caller has an error to report already, and the next attempt removes what stays. */
+  /**
+   * Aborts the multipart upload. Tries once and never throws: the caller has an error to report already, and the next
+   * attempt removes what stays.
+   */
   async abort(): Promise<void> {
     if (this.#id === undefined) return;
     const abort = new AbortMultipartUploadCommand({ ...this.#object, UploadId: this.#id });
@@ -187,15 +197,19 @@ function checksumFields(body: Uint8Array, checksum: Checksum) {
   return checksum === 'CRC32' ? crc32Option : {};
 }
 
-/** Whether the store refused with 400. The stores have no common code for "this header is missing", or for "this header is unknown". */
+/**
+ * Whether the store refused with 400. The stores have no common code for "this header is missing", or for "this header
+ * is unknown".
+ */
 function isBadRequest(error: unknown): boolean {
   const answer = parseS3Error(error);
   return answer.status === 400 && storeCodeOf(answer) === 'Refused';
 }
 
 /**
- * Runs an S3 write with CRC32 on AWS or if configured. Otherwise tries no checksum, MD5, then CRC32: a bucket with Object Lock requires one.
- * If all are refused, throws the error of the MD5 attempt: all stores know MD5, so it tells best what else is wrong.
+ * Runs an S3 write with CRC32 on AWS or if configured. Otherwise tries no checksum, MD5, then CRC32: a bucket with
+ * Object Lock requires one. If all are refused, throws the error of the MD5 attempt: all stores know MD5, so it tells
+ * best what else is wrong.
  */
 async function withChecksumFallback<T>(
   { checksums, endpoint }: S3Destination,

@@ -48,7 +48,10 @@ export async function createS3Client(
   };
 }
 
-/** Lists with ListObjectsV2. Undefined if the store supports only version 1: it refuses the request, or truncates a page without a token. */
+/**
+ * Lists with ListObjectsV2. Undefined if the store supports only version 1: it refuses the request, or truncates a page
+ * without a token.
+ */
 async function listObjectsV2(
   bucket: S3Bucket,
   Prefix: string,
@@ -69,7 +72,10 @@ async function listObjectsV2(
   }
 }
 
-/** Lists all S3 objects under a prefix with the older ListObjects API, page by page. Throws instead of returning a partial list. */
+/**
+ * Lists all S3 objects under a prefix with the older ListObjects API, page by page. Throws instead of returning a
+ * partial list.
+ */
 async function listObjectsV1(bucket: S3Bucket, Prefix: string, ask: RetryRequest): Promise<readonly _Object[]> {
   const objects: _Object[] = [];
   for (let Marker: string | undefined; ;) {
@@ -84,7 +90,10 @@ async function listObjectsV1(bucket: S3Bucket, Prefix: string, ask: RetryRequest
   }
 }
 
-/** Aborts the unfinished multipart uploads under a prefix. Finds none on MinIO, which lists them only by whole name, and removes them itself after a day. */
+/**
+ * Aborts the unfinished multipart uploads under a prefix. Finds none on MinIO, which lists them only by whole name, and
+ * removes them itself after a day.
+ */
 async function abortUploads(bucket: S3Bucket, Prefix: string, ask: RetryRequest): Promise<void> {
   const Bucket = bucket.details.bucket;
   for (let last: ListMultipartUploadsCommandOutput | undefined; ;) {

@@ -21,8 +21,9 @@ export async function readSecretKey(
 const refusedError = (message: string): StoreError => new StoreError('Refused', message);
 
 /**
- * Reads a mounted Secret's value under the first of these key names that has one, or returns undefined. Ignores case, `_` and `-`, because each tool spells the
- * names in its own way. Trims the value, because Secrets made from files end with a line break.
+ * Reads a mounted Secret's value under the first of these key names that has one, or returns undefined. Ignores case,
+ * `_` and `-`, because each tool spells the names in its own way. Trims the value, because Secrets made from files end
+ * with a line break.
  */
 export async function readOptionalSecretKey(folder: string, ...names: string[]): Promise<string | undefined> {
   const keys = await listSecretKeys(folder);

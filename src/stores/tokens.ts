@@ -1,14 +1,19 @@
-// The tokens of a cloud identity. Another service than the store issues them, and a message says which of the two has failed.
+// The tokens of a cloud identity. Another service than the store issues them, and a message says which of the two has
+// failed.
 import type { RetryPolicy } from './retry.ts';
 
-/** The error when no cloud access token could be obtained. Its cause is the error of the cloud's library, and is absent after a timeout. */
+/**
+ * The error when no cloud access token could be obtained. Its cause is the error of the cloud's library, and is absent
+ * after a timeout.
+ */
 export class TokenError extends Error {
   override readonly name = 'TokenError';
 }
 
 /**
- * Returns a function that gets a token, with a timeout. `create` makes a library's credential, which caches its token until that expires. After a failure a new
- * credential is made: the libraries let later calls wait for a request that hangs, or repeat an old error for a minute.
+ * Returns a function that gets a token, with a timeout. `create` makes a library's credential, which caches its token
+ * until that expires. After a failure a new credential is made: the libraries let later calls wait for a request that
+ * hangs, or repeat an old error for a minute.
  */
 export function tokenProvider<T>(create: () => () => Promise<T>, { silenceMs }: RetryPolicy): () => Promise<T> {
   let credential: (() => Promise<T>) | undefined;
@@ -29,5 +34,8 @@ export function tokenProvider<T>(create: () => () => Promise<T>, { silenceMs }: 
   };
 }
 
-/** Whether this HTTP status of a token service is worth a retry. The metadata service of Azure says 410 while it is updated. */
+/**
+ * Whether this HTTP status of a token service is worth a retry. The metadata service of Azure says 410 while it is
+ * updated.
+ */
 export const isTransientStatus = (status: number): boolean => status >= 500 || [408, 410, 429].includes(status);

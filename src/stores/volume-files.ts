@@ -1,4 +1,5 @@
-// Creates files and folders on a volume, so that they survive a power cut, and so that an agent with another user can use them.
+// Creates files and folders on a volume, so that they survive a power cut, and so that an agent with another user can
+// use them.
 import { chmod, chown, mkdir, open, stat, unlink } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
@@ -19,11 +20,17 @@ const networkShareErrorOf = (error: unknown) =>
 /** The code of a file system error, such as ENOSPC, also for those of network shares. */
 export const fileErrorCode = (error: unknown): string => networkShareErrorOf(error)?.[0] ?? String(Object(error).code);
 
-/** The start of a file system error's message, such as `ENOSPC: no space left on device`. The rest has paths that only the Pod knows. */
+/**
+ * The start of a file system error's message, such as `ENOSPC: no space left on device`. The rest has paths that only
+ * the Pod knows.
+ */
 export const fileErrorMessage = (error: unknown): string | undefined =>
   networkShareErrorOf(error)?.join(': ') ?? String(Object(error).message).split(', ')[0];
 
-/** Returns a `catch` handler that turns file system errors with these codes into a fallback value, and rethrows all others. */
+/**
+ * Returns a `catch` handler that turns file system errors with these codes into a fallback value, and rethrows all
+ * others.
+ */
 export const onErrorCode =
   <T>(codes: readonly string[], value: T) =>
   (error: unknown): T => {
@@ -31,7 +38,10 @@ export const onErrorCode =
     throw error;
   };
 
-/** Creates a folder and its parents below the root. Never the root itself: a missing root is a volume that is not mounted. */
+/**
+ * Creates a folder and its parents below the root. Never the root itself: a missing root is a volume that is not
+ * mounted.
+ */
 export async function createFolders(root: string, folder: string): Promise<void> {
   if (folder === root) return;
   await createFolders(root, dirname(folder));
@@ -60,7 +70,10 @@ export async function createFile(path: string, body: AsyncIterable<Uint8Array>):
   }
 }
 
-/** Sets the group, and the mode bits that the umask has removed. Ignores errors: many shares have one owner and mode for all files, and refuse both calls. */
+/**
+ * Sets the group, and the mode bits that the umask has removed. Ignores errors: many shares have one owner and mode for
+ * all files, and refuse both calls.
+ */
 async function setGroupAndMode(path: string, group: number, mode: number): Promise<void> {
   await chown(path, -1, group).catch(() => undefined);
   await chmod(path, mode).catch(() => undefined);

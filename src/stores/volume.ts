@@ -1,5 +1,6 @@
-// A folder of a volume. An object is written under another name first, and gets its own name when all of it is on the disk. A volume can be a
-// share or a mounted bucket, so nothing here relies on more than creating, reading and listing files.
+// A folder of a volume. An object is written under another name first, and gets its own name when all of it is on the
+// disk. A volume can be a share or a mounted bucket, so nothing here relies on more than creating, reading and listing
+// files.
 import { randomUUID } from 'node:crypto';
 import { createReadStream, statSync, type Stats } from 'node:fs';
 import { access, link, open, readdir, rename, stat, unlink } from 'node:fs/promises';
@@ -70,7 +71,10 @@ export function createVolumeClient(root: string): StoreClient {
 
 /** The buffer size in bytes for reading files from the volume. */
 const highWaterMark = 1 << 18;
-/** Multiplies the idle timeout for a list: a mounted bucket reads a large folder in many requests, and shows no progress meanwhile. */
+/**
+ * Multiplies the idle timeout for a list: a mounted bucket reads a large folder in many requests, and shows no progress
+ * meanwhile.
+ */
 const listTimeoutFactor = 3;
 
 /** Returns a `catch` handler that turns ENOENT into a fallback value. */
@@ -88,8 +92,8 @@ async function moveIntoPlace(part: string, path: string): Promise<void> {
     throw Object.assign(new Error('EEXIST: file already exists'), { code: 'EEXIST' });
   const isRenamed = await rename(part, path).then(() => true, onErrorCode([...unsupportedCodes, 'EXDEV'], false));
   if (isRenamed) return;
-  // Mountpoint for S3 has no rename either. A kill can now leave half a file. That is no snapshot: half of the data has no manifest, and half of
-  // a manifest is no JSON.
+  // Mountpoint for S3 has no rename either. A kill can now leave half a file. That is no snapshot: half of the data has
+  // no manifest, and half of a manifest is no JSON.
   await using source = await open(part);
   await createFile(path, source.createReadStream({ highWaterMark, autoClose: false }));
 }
@@ -100,7 +104,10 @@ async function syncFolders(root: string, folder: string): Promise<void> {
   if (folder !== root) await syncFolders(root, dirname(folder));
 }
 
-/** The names of all files with this prefix. Reads only the folder that the prefix names, and those below it: the agent can't read all folders of a volume. */
+/**
+ * The names of all files with this prefix. Reads only the folder that the prefix names, and those below it: the agent
+ * can't read all folders of a volume.
+ */
 async function listFileNames(root: string, prefix: string): Promise<readonly string[]> {
   // A folder that is not there is a volume that is not mounted.
   await access(root);
@@ -124,7 +131,8 @@ const statConcurrency = 64;
 /** Adds the size to each file name, and drops files that were deleted meanwhile. */
 async function withSizes(root: string, names: readonly string[], ask: RetryRequest): Promise<readonly StoredObject[]> {
   const sized = async (name: string): Promise<readonly StoredObject[]> => {
-    // Another agent has deleted it meanwhile. NFS can say ESTALE then, but also for a file that exists: the next try tells.
+    // Another agent has deleted it meanwhile. NFS can say ESTALE then, but also for a file that exists: the next try
+    // tells.
     const found = await stat(join(root, name)).catch(ifMissing(undefined));
     return found === undefined ? [] : [{ name, size: found.size }];
   };
@@ -145,7 +153,9 @@ function classifyFileError(error: unknown): StoreFailure {
   return { details, code: storeCodeByFileError[name] ?? (unsupportedCodes.includes(name) ? 'Refused' : 'Unreachable') };
 }
 
-/** The store code for each error that a retry does not fix. All others are faults of the volume, such as EIO and ESTALE. */
+/**
+ * The store code for each error that a retry does not fix. All others are faults of the volume, such as EIO and ESTALE.
+ */
 const storeCodeByFileError: Readonly<Record<string, StoreCode>> = {
   EEXIST: 'Exists',
   EROFS: 'Refused',

@@ -2,7 +2,10 @@
 import { Cron } from 'croner';
 import { normalizeTimeZone, rfc3339 } from './time.ts';
 
-/** When the schedule next fires after `after`, in milliseconds since the epoch. Undefined for an invalid schedule or zone, or if it never does. */
+/**
+ * When the schedule next fires after `after`, in milliseconds since the epoch. Undefined for an invalid schedule or
+ * zone, or if it never does.
+ */
 export function nextCronTime(schedule: string, timeZone: string, after: number): number | undefined {
   try {
     return cronOf(schedule, timeZone).nextRun(rfc3339(after))?.getTime();
@@ -11,7 +14,10 @@ export function nextCronTime(schedule: string, timeZone: string, after: number):
   }
 }
 
-/** The last `count` times at which the schedule fired, up to and including `until`, newest first. Empty for an invalid schedule or zone. */
+/**
+ * The last `count` times at which the schedule fired, up to and including `until`, newest first. Empty for an invalid
+ * schedule or zone.
+ */
 export function previousCronTimes(schedule: string, timeZone: string, until: number, count: number): readonly number[] {
   try {
     // Croner excludes the second that it is given.
@@ -48,7 +54,10 @@ const cronFields: readonly CronField[] = [
   { first: 0, last: 6, names: weekdayNames },
 ];
 
-/** Rewrites a cron schedule for the Croner library, which rejects full names, a step without an end (5/15), and ranges that wrap around (22-2, Fri-Mon). */
+/**
+ * Rewrites a cron schedule for the Croner library, which rejects full names, a step without an end (5/15), and ranges
+ * that wrap around (22-2, Fri-Mon).
+ */
 const normalizeSchedule = (schedule: string): string =>
   schedule
     .trim()

@@ -1,4 +1,5 @@
-// Whether the API server stores two values as the same. The order of fields does not matter, and undefined fields are absent. Pure.
+// Whether the API server stores two values as the same. The order of fields does not matter, and undefined fields are
+// absent. Pure.
 
 /** Whether two JSON-like values are deeply equal. A property that is undefined counts as absent. */
 export function deepEqual(a: unknown, b: unknown): boolean {

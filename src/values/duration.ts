@@ -3,7 +3,10 @@
 /** Regular expression for the number before a unit in a duration. */
 const amountPattern = '[0-9]{1,6}([.][0-9]{1,3})?';
 
-/** The syntax of a duration, valid in both CEL and JavaScript. Days or weeks come first, and once: then a CRD rule can compute the length. */
+/**
+ * The syntax of a duration, valid in both CEL and JavaScript. Days or weeks come first, and once: then a CRD rule can
+ * compute the length.
+ */
 export const durationPattern = `^${amountPattern}[wdhms](${amountPattern}[hms])*$`;
 
 /** Matches a duration such as `90s`, `1h30m`, `30d` or `100ms`. */
@@ -25,8 +28,8 @@ export function durationMs(text: string): number {
 }
 
 /**
- * Converts a duration to the form that etcd and cert-manager read: 1d is 24h, and 1.5h is 90m. A whole number of s, m or h stays as it is, because members run
- * with this text, and another one restarts them.
+ * Converts a duration to the form that etcd and cert-manager read: 1d is 24h, and 1.5h is 90m. A whole number of s, m
+ * or h stays as it is, because members run with this text, and another one restarts them.
  */
 export function toGoDuration(text: string): string {
   const ms = durationMs(text);

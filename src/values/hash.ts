@@ -1,4 +1,5 @@
-// A short hash of a JSON value (FNV-1a, 64 bits). The order of fields does not matter. The hash finds changes, and protects nothing.
+// A short hash of a JSON value (FNV-1a, 64 bits). The order of fields does not matter. The hash finds changes, and
+// protects nothing.
 
 /** A short, non-cryptographic hash of a JSON value, as 16 hexadecimal digits. */
 export function hash(value: unknown): string {

@@ -1,4 +1,5 @@
-// Which hour, day, week or month a time belongs to, in a time zone. Pure. A cron schedule knows that too, but needs a hundred times as long.
+// Which hour, day, week or month a time belongs to, in a time zone. Pure. A cron schedule knows that too, but needs a
+// hundred times as long.
 import { utcOffsetResolver, rfc3339 } from './time.ts';
 
 /** The calendar periods by which a retention policy keeps snapshots. */
@@ -10,7 +11,10 @@ export type CalendarPeriods = Readonly<Record<(typeof periodNames)[number], numb
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
 
-/** Returns a function that maps milliseconds since the epoch to their periods in this time zone. Undefined for an unknown time zone. */
+/**
+ * Returns a function that maps milliseconds since the epoch to their periods in this time zone. Undefined for an
+ * unknown time zone.
+ */
 export function periodResolver(timeZone: string): ((at: number) => CalendarPeriods) | undefined {
   const offsetAt = utcOffsetResolver(timeZone);
   if (offsetAt === undefined) return undefined;

@@ -1,8 +1,10 @@
-// Escapes untrusted text for a terminal, so that it cannot move the cursor, reorder characters, or start a line of its own. Pure.
+// Escapes untrusted text for a terminal, so that it cannot move the cursor, reorder characters, or start a line of its
+// own. Pure.
 
 /**
- * Matches characters that are unsafe in a terminal: control, format, private-use and unassigned ones, and Unicode's line separators. This includes ESC, the C1
- * controls and the bidirectional overrides. Does not match tabs or the two joiners, which Persian, Indic scripts and emoji need.
+ * Matches characters that are unsafe in a terminal: control, format, private-use and unassigned ones, and Unicode's
+ * line separators. This includes ESC, the C1 controls and the bidirectional overrides. Does not match tabs or the two
+ * joiners, which Persian, Indic scripts and emoji need.
  */
 const unprintable = /(?!\t|\p{Join_Control})[\p{C}\p{Zl}\p{Zp}]/gu;
 
@@ -26,7 +28,10 @@ export const printableParagraphs = (paragraphs: readonly (readonly string[])[]):
     .map(printableLines)
     .join('\n');
 
-/** Splits a multi-line message, such as a stack trace, and indents the later lines, so that they cannot pass for another message. */
+/**
+ * Splits a multi-line message, such as a stack trace, and indents the later lines, so that they cannot pass for another
+ * message.
+ */
 export const hangingIndent = (message: string): readonly string[] =>
   message.split('\n').map((line, index) => (index === 0 ? line : `    ${line}`));
 

@@ -31,7 +31,10 @@ export const metricSamples = (page: string, name: string): readonly MetricSample
 export const metricValue = (page: string, name: string): number | undefined =>
   metricSamples(page, name).find(({ labels }) => Object.keys(labels).length === 0)?.value;
 
-/** Reads a label's value from a Prometheus info metric: one whose sample has the value 1, and its information in the labels. */
+/**
+ * Reads a label's value from a Prometheus info metric: one whose sample has the value 1, and its information in the
+ * labels.
+ */
 export const metricLabel = (page: string, name: string, label: string): string | undefined =>
   metricSamples(page, name).find(({ value }) => value === 1)?.labels[label];
 

@@ -59,7 +59,9 @@ const divideUp = (a: bigint, b: bigint): bigint => (a + b - 1n) / b;
 /** The binary suffixes of a Kubernetes quantity, ascending by powers of 1024. */
 const byteUnits = ['', 'Ki', 'Mi', 'Gi', 'Ti'] as const;
 
-/** Formats a byte count as an exact Kubernetes quantity, in the largest unit without a fraction: 1.5 GiB are `1536Mi`. */
+/**
+ * Formats a byte count as an exact Kubernetes quantity, in the largest unit without a fraction: 1.5 GiB are `1536Mi`.
+ */
 export function formatExactBytes(count: number): string {
   let value = count;
   let unit = 0;
@@ -70,7 +72,10 @@ export function formatExactBytes(count: number): string {
   return `${String(value)}${byteUnits[unit] ?? ''}`;
 }
 
-/** Formats a byte count as a rounded Kubernetes quantity, with at most one decimal: 20480 is `20Ki`, and 3.5 GiB are `3.5Gi`. */
+/**
+ * Formats a byte count as a rounded Kubernetes quantity, with at most one decimal: 20480 is `20Ki`, and 3.5 GiB are
+ * `3.5Gi`.
+ */
 export function formatBytes(count: number): string {
   let value = count;
   let unit = 0;

@@ -1,4 +1,5 @@
-// Which snapshots a retention policy deletes. Pure, and without the current time: while no new snapshot succeeds, nothing is deleted.
+// Which snapshots a retention policy deletes. Pure, and without the current time: while no new snapshot succeeds,
+// nothing is deleted.
 // Danger avoided: the last good snapshot is deleted, or the last one of an earlier cluster with the same name.
 import { durationMs } from './duration.ts';
 import { memoizeByObject } from './memo.ts';
@@ -43,13 +44,19 @@ export function expiredSnapshotNames(
     .toReversed();
 }
 
-/** The newest snapshot, and the newest verified one, of each cluster that the snapshots came from. Retention always keeps these. */
+/**
+ * The newest snapshot, and the newest verified one, of each cluster that the snapshots came from. Retention always
+ * keeps these.
+ */
 function newestOfEachOrigin(newestFirst: readonly RetentionCandidate[]): readonly RetentionCandidate[] {
   const verified = newestFirst.filter((snapshot) => snapshot.verified);
   return [newestFirst, verified].flatMap((some) => firstOfEachGroup(some, ({ origin }) => origin));
 }
 
-/** The snapshots that a retention policy's counts keep: the last N, and the newest of each of the latest hours, days, weeks and months that have one. */
+/**
+ * The snapshots that a retention policy's counts keep: the last N, and the newest of each of the latest hours, days,
+ * weeks and months that have one.
+ */
 function keptByCounts(
   policy: SnapshotRetentionPolicy,
   timeZone: string,
@@ -66,7 +73,10 @@ function keptByCounts(
   return [...newestFirst.slice(0, policy.last ?? 0), ...ofPeriods];
 }
 
-/** A snapshot retention policy's `maxAge` in milliseconds. Infinite if it is absent or invalid, so that nothing is deleted by age. */
+/**
+ * A snapshot retention policy's `maxAge` in milliseconds. Infinite if it is absent or invalid, so that nothing is
+ * deleted by age.
+ */
 function maxAgeMs({ maxAge }: SnapshotRetentionPolicy): number {
   const ms = maxAge === undefined ? Number.NaN : durationMs(maxAge);
   return Number.isNaN(ms) ? Number.POSITIVE_INFINITY : ms;

@@ -13,14 +13,20 @@ export const formatShortList = (names: readonly string[], most = 3): string =>
     ? formatList(names)
     : `${names.slice(0, most).join(', ')} and ${String(names.length - most)} more`;
 
-/** The status message for a failed attempt that is retried. `text` is the error of Kubernetes or etcd, with or without a final full stop. */
+/**
+ * The status message for a failed attempt that is retried. `text` is the error of Kubernetes or etcd, with or without a
+ * final full stop.
+ */
 export const retryingMessage = (text: string): string =>
   `The last attempt failed, and the operator tries again: ${withFullStop(text)}`;
 
 /** Makes a text end with exactly one full stop. */
 export const withFullStop = (text: string): string => `${text.replace(/[\s.]+$/, '')}.`;
 
-/** Formats a user-chosen name. An unusual one is quoted, with escapes for what a terminal or a reader could take for more than text. */
+/**
+ * Formats a user-chosen name. An unusual one is quoted, with escapes for what a terminal or a reader could take for
+ * more than text.
+ */
 export function quoteIfUnusual(name: string): string {
   if (/^[\p{L}\p{N}_.@:/-]+$/u.test(name)) return name;
   return `"${name.replaceAll(/[\p{C}\p{Zl}\p{Zp}"\\`]/gu, escapeSequence)}"`;
@@ -31,8 +37,8 @@ export const truncate = (text: string, length: number): string =>
   text.length <= length ? text : truncateAt(text, length - 1);
 
 /**
- * The text before `end`, and an ellipsis. A command between backticks stays whole or is left out: without its last option or the end of a
- * name, it would do something else.
+ * The text before `end`, and an ellipsis. A command between backticks stays whole or is left out: without its last
+ * option or the end of a name, it would do something else.
  */
 export function truncateAt(text: string, end: number): string {
   const split = [...text.matchAll(/`[^`\n]*`|[\u{10000}-\u{10ffff}]/gu)].find(

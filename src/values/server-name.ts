@@ -24,7 +24,10 @@ export const joinHostPort = (host: string, port: number | string): string =>
 export const coversHost = (names: readonly string[], host: string): boolean =>
   names.some((name) => [host, host.replace(/^[^.]+/, '*')].includes(name.toLowerCase()));
 
-/** Whether a text contains a host name that the predicate accepts. Scans one word at a time, because a ConfigMap can have half a million words. */
+/**
+ * Whether a text contains a host name that the predicate accepts. Scans one word at a time, because a ConfigMap can
+ * have half a million words.
+ */
 export function mentionsHost(text: string, matches: (host: string) => boolean): boolean {
   for (const [, host = '', port] of text.matchAll(/(\w[\w-]*(?:\.[\w-]+)*)(:\d{4})?/g)) {
     // `etcd` and `storage.etcd` count only with a port, or as the whole text.

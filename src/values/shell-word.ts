@@ -3,8 +3,8 @@
 /**
  * Quotes a text as one shell word, if it needs quotes.
  * Control characters and backticks become byte escapes in `$'…'`: a terminal would obey the former, and the latter
- * delimit a command in a message. bash and zsh decode the escapes. A shell without `$'…'` reads one word with the escapes as text.
- * No argument of a program can contain U+0000: bash ends the word there.
+ * delimit a command in a message. bash and zsh decode the escapes. A shell without `$'…'` reads one word with the
+ * escapes as text. No argument of a program can contain U+0000: bash ends the word there.
  */
 export function shellQuote(text: string): string {
   if (/^[\w@:/.,-][\w@:/.,=-]*$/.test(text)) return text;

@@ -1,4 +1,5 @@
-// An estimate of the heap that a JSON value occupies. Its length as JSON would be far too low for many small fields. Pure.
+// An estimate of the heap that a JSON value occupies. Its length as JSON would be far too low for many small fields.
+// Pure.
 
 /** The approximate heap bytes that V8 needs for a field, and for the header of a string or an object. */
 const bytesPerValue = 24;

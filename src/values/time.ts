@@ -6,8 +6,8 @@ export const rfc3339 = (milliseconds: number): string => new Date(milliseconds).
 const rfc3339Regex = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
 
 /**
- * Reads RFC 3339, also with a comma before the fraction, as `date -Ins` prints it. NaN for any other text: Kubernetes accepts more as a
- * `date-time`, and `Date.parse` would guess what that means.
+ * Reads RFC 3339, also with a comma before the fraction, as `date -Ins` prints it. NaN for any other text: Kubernetes
+ * accepts more as a `date-time`, and `Date.parse` would guess what that means.
  */
 export const parseTimeMs = (time: string): number =>
   rfc3339Regex.test(time) ? Date.parse(time.replace(',', '.')) : Number.NaN;
@@ -16,13 +16,22 @@ export const parseTimeMs = (time: string): number =>
 export const timeSyntaxError = (time: string): string | undefined =>
   Number.isNaN(parseTimeMs(time)) ? `${time.slice(0, 48)} is no time. Write it like 2026-01-31T10:14:59Z` : undefined;
 
-/** Whether an object was certainly created after `askedAt`. The API server gives whole seconds, so an object of the same second counts as older. */
+/**
+ * Whether an object was certainly created after `askedAt`. The API server gives whole seconds, so an object of the same
+ * second counts as older.
+ */
 export const isCreatedAfter = (createdAt: number, askedAt: number): boolean => createdAt > askedAt;
 
-/** How long after an object's creation a missing object that it refers to is still expected: GitOps tools and backup tools create objects in any order. */
+/**
+ * How long after an object's creation a missing object that it refers to is still expected: GitOps tools and backup
+ * tools create objects in any order.
+ */
 export const creationGraceMs = 300_000;
 
-/** The allowance when times are compared: the clocks of people, nodes and the API server differ, and Kubernetes stores whole seconds. */
+/**
+ * The allowance when times are compared: the clocks of people, nodes and the API server differ, and Kubernetes stores
+ * whole seconds.
+ */
 export const clockSkewToleranceMs = 10_000;
 
 /** Whether the object is younger than `creationGraceMs`. False if the time is unknown. */
@@ -37,11 +46,16 @@ export const zoneFolderPattern = '^(posix|right)/';
 /** Whether a time zone name, such as `Local`, is accepted by Go but names no geographic zone. */
 export const isMachineZone = (timeZone = ''): boolean => new RegExp(machineZonePattern).test(timeZone);
 
-/** Converts a time zone name to one that Node.js knows. A machine zone such as `Local` is UTC, as is the operator's clock. */
+/**
+ * Converts a time zone name to one that Node.js knows. A machine zone such as `Local` is UTC, as is the operator's
+ * clock.
+ */
 export const normalizeTimeZone = (timeZone: string): string =>
   isMachineZone(timeZone) ? 'UTC' : timeZone.replace(new RegExp(zoneFolderPattern), '');
 
-/** Returns a function that gives the zone's offset from UTC at a time, in milliseconds. Undefined for an unknown zone. */
+/**
+ * Returns a function that gives the zone's offset from UTC at a time, in milliseconds. Undefined for an unknown zone.
+ */
 export function utcOffsetResolver(timeZone: string): ((at: number) => number) | undefined {
   try {
     const format = new Intl.DateTimeFormat('en-US', {

@@ -1,4 +1,5 @@
-// Patroni, Vault, Traefik, etcd3 for Node and a kube-apiserver, set up as docs/connect.md says, while their cluster of three members changes.
+// Patroni, Vault, Traefik, etcd3 for Node and a kube-apiserver, set up as docs/connect.md says, while their cluster of
+// three members changes.
 import { tlsNames } from '../../src/crd/tls-names.ts';
 import { domain } from '../../tools/cluster/layout.ts';
 import { realApplications, type TLSFile } from '../support/connect/applications/catalog.ts';

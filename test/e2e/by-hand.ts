@@ -1,5 +1,6 @@
-// What people do with etcdctl. A member that was removed is replaced, and its claim is left to whoever removed it. A learner that was
-// added and never started holds nothing but the one place that etcd has for learners: it is taken out after a while.
+// What people do with etcdctl. A member that was removed is replaced, and its claim is left to whoever removed it. A
+// learner that was added and never started holds nothing but the one place that etcd has for learners: it is taken out
+// after a while.
 import { checkMembers } from '../support/e2e/check.ts';
 import { addLearnerByHand, leaderOf, listMembers, removeByHand, statusOf } from '../support/e2e/etcd.ts';
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';

@@ -1,5 +1,6 @@
-// A changed spec reaches three members, or five, one at a time, under a writer, and labels without a restart; changes that are wrong stop at the first member and are mended by
-// changing the spec again; a single member is changed without an outage.
+// A changed spec reaches three members, or five, one at a time, under a writer, and labels without a restart; changes
+// that are wrong stop at the first member and are mended by changing the spec again; a single member is changed without
+// an outage.
 import { checkMembers, checkSameMembers } from '../support/e2e/check.ts';
 import {
   applyCluster,
@@ -111,7 +112,10 @@ async function changed(run: ScenarioRun, spec: ClusterSpecInput): Promise<void> 
   await waitUntilSettled(run, 'etcd');
 }
 
-/** It stops before the first member, or at it, in these words, and heals by itself when it is taken back. `left`: as they were, and serving. */
+/**
+ * It stops before the first member, or at it, in these words, and heals by itself when it is taken back. `left`: as
+ * they were, and serving.
+ */
 async function wrong(
   run: ScenarioRun,
   spec: ClusterSpecInput,

@@ -1,4 +1,5 @@
-// A cluster with TLS and users is tested with both faults, beside a writer of its own. Then the agent of a second test is killed.
+// A cluster with TLS and users is tested with both faults, beside a writer of its own. Then the agent of a second test
+// is killed.
 import { labels } from '../../src/crd/labels.ts';
 import { checkKeyPrefix } from '../../src/etcd/check-keys.ts';
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';

@@ -1,5 +1,5 @@
-// A claim deleted under a running Pod: nothing takes that back, but the member serves on until its successor votes. There are never
-// fewer than three voters, and its Pod is not stopped before.
+// A claim deleted under a running Pod: nothing takes that back, but the member serves on until its successor votes.
+// There are never fewer than three voters, and its Pod is not stopped before.
 import { checkMembers } from '../support/e2e/check.ts';
 import { leaderOf, listMembers } from '../support/e2e/etcd.ts';
 import { waitUntilSettled } from '../support/e2e/etcdcluster.ts';

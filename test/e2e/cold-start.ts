@@ -1,4 +1,5 @@
-// Every Pod deleted at once, while a writer writes: the same members come back on the same volumes, and nothing is lost.
+// Every Pod deleted at once, while a writer writes: the same members come back on the same volumes, and nothing is
+// lost.
 import { hasInitialCorruptCheck } from '../../src/etcd/arguments.ts';
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';

@@ -1,4 +1,5 @@
-// The data of members is damaged for real, under a writer: while they run, and at a restart. Most voters decide, and the others are replaced.
+// The data of members is damaged for real, under a writer: while they run, and at a restart. Most voters decide, and
+// the others are replaced.
 import { checkMembers } from '../support/e2e/check.ts';
 import {
   compactUntil,

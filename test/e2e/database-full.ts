@@ -1,6 +1,6 @@
-// A database reaches its quota under a writer. Where old values fill it, the operator frees the space, and no member restarts. Where live keys
-// fill it, the status names the size that is needed, and after that edit etcd accepts writes again. No driver of the local cluster makes volumes
-// larger, so that is played here.
+// A database reaches its quota under a writer. Where old values fill it, the operator frees the space, and no member
+// restarts. Where live keys fill it, the status names the size that is needed, and after that edit etcd accepts writes
+// again. No driver of the local cluster makes volumes larger, so that is played here.
 import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import type { Stored } from '../support/e2e/api.ts';
 import { checkSameMembers } from '../support/e2e/check.ts';

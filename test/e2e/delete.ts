@@ -1,5 +1,6 @@
-// Deleting the object removes everything but the claims and their volumes. Made again, so without its status, it must not start over
-// them: a second cluster of the same name would hide the data of the first. It says which claims are in the way, and starts once they are gone.
+// Deleting the object removes everything but the claims and their volumes. Made again, so without its status, it must
+// not start over them: a second cluster of the same name would hide the data of the first. It says which claims are in
+// the way, and starts once they are gone.
 import { etcdClusters } from '../../src/crd/kinds.ts';
 import type { Kind, KubeObject } from '../../src/kube/objects.ts';
 import { checkMembers } from '../support/e2e/check.ts';

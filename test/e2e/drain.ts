@@ -1,5 +1,5 @@
-// All nodes are drained in turn, under a writer, each as soon as the last is back; also while the cluster grows. The budget keeps quorum.
-// A single voter, which no budget guards, is moved as soon as its node is cordoned.
+// All nodes are drained in turn, under a writer, each as soon as the last is back; also while the cluster grows. The
+// budget keeps quorum. A single voter, which no budget guards, is moved as soon as its node is cordoned.
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

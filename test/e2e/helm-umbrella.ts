@@ -1,4 +1,5 @@
-// One Helm release with the operator and an EtcdCluster, where no CRD exists: installed, upgraded, uninstalled, and installed again.
+// One Helm release with the operator and an EtcdCluster, where no CRD exists: installed, upgraded, uninstalled, and
+// installed again.
 import { rm } from 'node:fs/promises';
 import { ourPlurals } from '../../src/crd/installed.ts';
 import { group } from '../../src/crd/kinds.ts';

@@ -1,5 +1,5 @@
-// `helm upgrade` from the chart of the first release, under a writer: with both strategies of a Deployment, and with CRDs that Helm
-// upgrades, that a person applies later, or that the operator is not allowed to read.
+// `helm upgrade` from the chart of the first release, under a writer: with both strategies of a Deployment, and with
+// CRDs that Helm upgrades, that a person applies later, or that the operator is not allowed to read.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -77,7 +77,10 @@ async function upgrade(run: ScenarioRun, variant: Variant): Promise<void> {
   await expectServedThroughout(writer, 3);
 }
 
-/** Without a ClusterRole the operator cannot know that its CRDs are old. It works on them, also through a change of version. */
+/**
+ * Without a ClusterRole the operator cannot know that its CRDs are old. It works on them, also through a change of
+ * version.
+ */
 async function upgradeOnUnreadCRDs(run: ScenarioRun): Promise<void> {
   await installEarlier(run, { recreate: false, crds: false }, `--set=watchNamespaces={${run.namespace}}`);
   const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

@@ -1,5 +1,5 @@
-// Size 0: no member runs, every claim stays. Woken at the same size it is the same members; at another size those come back first and
-// others join or leave then. What was acknowledged before is there after.
+// Size 0: no member runs, every claim stays. Woken at the same size it is the same members; at another size those come
+// back first and others join or leave then. What was acknowledged before is there after.
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, conditionOf, getCluster, waitForPlan, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

@@ -1,5 +1,6 @@
-// A cluster with TLS, users and encryption is lost under writes, with its object, its Pods and its volumes. A new EtcdCluster brings it back
-// from the store, and is then restored itself. Recorder and operator are killed during an upload, agent and operator during the replay.
+// A cluster with TLS, users and encryption is lost under writes, with its object, its Pods and its volumes. A new
+// EtcdCluster brings it back from the store, and is then restored itself. Recorder and operator are killed during an
+// upload, agent and operator during the replay.
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { agentContainer } from '../../src/agent/protocol/task.ts';
 import { labels } from '../../src/crd/labels.ts';

@@ -1,5 +1,6 @@
-// One history through all that machines do: a volume goes back in time, the recorder's node dies, and its certificate is renewed. Then all Pods
-// and volumes are lost under writes, and `quorumLoss.policy: Snapshot` brings the cluster back without a person.
+// One history through all that machines do: a volume goes back in time, the recorder's node dies, and its certificate
+// is renewed. Then all Pods and volumes are lost under writes, and `quorumLoss.policy: Snapshot` brings the cluster
+// back without a person.
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { agentContainer, memberCertificateFolder } from '../../src/agent/protocol/task.ts';
@@ -88,7 +89,10 @@ async function allowAgents(run: ScenarioRun, node: string): Promise<void> {
   await run.kubectl(['label', 'node', node, `${forAgents}=yes`]);
 }
 
-/** The member then counts the same revisions again, with other writes. The recorder sees nothing until it has passed the old ones. */
+/**
+ * The member then counts the same revisions again, with other writes. The recorder sees nothing until it has passed the
+ * old ones.
+ */
 async function backInTime(run: ScenarioRun, member: MemberPod): Promise<void> {
   const folder = await volumeFolderOf(run, member);
   const data = join(folder, 'data');

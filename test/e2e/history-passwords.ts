@@ -1,4 +1,5 @@
-// Members ask for no certificate, so recorder, agents and operator log in with a password. The cluster goes back to a moment all the same.
+// Members ask for no certificate, so recorder, agents and operator log in with a password. The cluster goes back to a
+// moment all the same.
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdctlAsAdmin, waitForBackedUp, putAsAdmin, restoreInPlace, secureSpec } from '../support/e2e/histories.ts';

@@ -1,4 +1,5 @@
-// Somebody deletes keys, and the plugin brings them back while clients write under the prefix and outside. With TLS, users and encryption.
+// Somebody deletes keys, and the plugin brings them back while clients write under the prefix and outside. With TLS,
+// users and encryption.
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -99,7 +100,9 @@ async function prepare(run: ScenarioRun): Promise<ReturnType<typeof pluginIn>> {
   return pluginIn(run, folder);
 }
 
-/** When the agent that writes has its Pod: that Pod and the operator end, and a client writes one of the missing keys. */
+/**
+ * When the agent that writes has its Pod: that Pod and the operator end, and a client writes one of the missing keys.
+ */
 async function disturb(run: ScenarioRun, key: string): Promise<void> {
   const { api, namespace } = run;
   const name = await until('the agent that writes', async () => {

@@ -1,4 +1,5 @@
-// A cluster with TLS, users and encryption is restored to a moment under writes, and compared with the original, which still runs.
+// A cluster with TLS, users and encryption is restored to a moment under writes, and compared with the original, which
+// still runs.
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { applyCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

@@ -1,4 +1,5 @@
-// A schedule proves an encrypted history again and again, and notices damage. In between, the plugin shows the history and restores a moment.
+// A schedule proves an encrypted history again and again, and notices damage. In between, the plugin shows the history
+// and restores a moment.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

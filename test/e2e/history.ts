@@ -1,4 +1,5 @@
-// The history of a cluster goes on without a gap, whatever ends. Where etcd has forgotten writes, the status names the interruption.
+// The history of a cluster goes on without a gap, whatever ends. Where etcd has forgotten writes, the status names the
+// interruption.
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { labels } from '../../src/crd/labels.ts';
 import { applyCluster, getCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';

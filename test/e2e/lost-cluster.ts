@@ -1,4 +1,5 @@
-// A cluster with snapshots alone is lost, and comes back by its manifest: empty without `fromBackup`, then by the plugin, and then by itself.
+// A cluster with snapshots alone is lost, and comes back by its manifest: empty without `fromBackup`, then by the
+// plugin, and then by itself.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// Under a writer: three members leave their volumes for memory, one after another, and come back onto volumes. Nothing is restarted for it,
-// the claims of those that were replaced go, and without Replace the API server refuses it.
+// Under a writer: three members leave their volumes for memory, one after another, and come back onto volumes. Nothing
+// is restarted for it, the claims of those that were replaced go, and without Replace the API server refuses it.
 import { messages } from '../../src/crd/schema/messages.ts';
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';

@@ -1,5 +1,5 @@
-// The process of a member that leads is stopped: its Pod runs, its ports are open, and it says nothing. The status tells it,
-// the others go on, and when it goes on as well, it is the same member in the same Pod.
+// The process of a member that leads is stopped: its Pod runs, its ports are open, and it says nothing. The status
+// tells it, the others go on, and when it goes on as well, it is the same member in the same Pod.
 import { checkMembers } from '../support/e2e/check.ts';
 import { leaderOf } from '../support/e2e/etcd.ts';
 import { conditionOf, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';

@@ -1,5 +1,5 @@
-// Prometheus scrapes the operator and a cluster with TLS: each query of the dashboards has an answer, no alert fires, and one does when a
-// member is down.
+// Prometheus scrapes the operator and a cluster with TLS: each query of the dashboards has an answer, no alert fires,
+// and one does when a member is down.
 import { dashboards } from '../../tools/monitoring/files.ts';
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { etcdSnapshotSchedules } from '../support/e2e/kinds.ts';

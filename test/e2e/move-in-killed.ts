@@ -1,5 +1,5 @@
-// A move whose switch is taken back once. And the same move, while the operator, the feeder, the leader of the source and a member of the
-// copy are killed in each phase.
+// A move whose switch is taken back once. And the same move, while the operator, the feeder, the leader of the source
+// and a member of the copy are killed in each phase.
 import type { StandbyPhase } from '../../src/crd/schema/phases.ts';
 import { getCluster, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
@@ -81,7 +81,10 @@ const phaseCome = (run: ScenarioRun, phase: StandbyPhase): Promise<unknown> =>
     phaseOf(seen) === phase ? { is: true } : { seen: String(phaseOf(seen)) },
   );
 
-/** A member that stands still gets none of the last writes. It stops when the phase is Fencing: earlier, no switch would begin. */
+/**
+ * A member that stands still gets none of the last writes. It stops when the phase is Fencing: earlier, no switch would
+ * begin.
+ */
 async function failingSwitch(run: ScenarioRun, name: string, meanwhile?: () => Promise<void>): Promise<void> {
   const member = (await memberPods(run, standbyName)).at(-1);
   assertInvariant(member !== undefined, 'no member runs');

@@ -1,4 +1,5 @@
-// Applications move from another etcd to a cluster of the operator, and get no new address. One scenario for each kind of source.
+// Applications move from another etcd to a cluster of the operator, and get no new address. One scenario for each kind
+// of source.
 import { openApi } from '../support/e2e/api.ts';
 import { startApiserverOver } from '../support/environments/apiserver.ts';
 import { siteOf } from '../support/connect/in-namespace.ts';
@@ -109,7 +110,9 @@ const fromOurs: Scenario = {
   },
 };
 
-/** One watch stays open during the work, and gets each object that the kube-apiserver has acknowledged, in their order. */
+/**
+ * One watch stays open during the work, and gets each object that the kube-apiserver has acknowledged, in their order.
+ */
 async function underWatch(run: ScenarioRun, kubeconfig: string, work: () => Promise<void>): Promise<void> {
   await using api = await openApi(run.local?.kubectlPath ?? 'kubectl', kubeconfig);
   const created: string[] = [];

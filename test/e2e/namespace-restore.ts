@@ -125,7 +125,9 @@ async function restoreInPlace(run: ScenarioRun, backup: NamespaceBackup, content
   await restoreVolumes(run, backup, contents);
 }
 
-/** Each member has the writes, the logins from before work, the backup goes on, and the advice removes the leftovers. */
+/**
+ * Each member has the writes, the logins from before work, the backup goes on, and the advice removes the leftovers.
+ */
 async function expectWorking(
   run: ScenarioRun,
   { users, writes }: { users: readonly TenantClient[]; writes: readonly TimedWrite[] },

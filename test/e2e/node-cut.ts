@@ -1,5 +1,6 @@
-// A node cut off and back: under a follower, under the leader, and under a cluster that is just being scaled. The others serve on, the
-// status tells, and nobody is replaced before replaceAfter; where that is short, the member is replaced, and stays out when its node is back.
+// A node cut off and back: under a follower, under the leader, and under a cluster that is just being scaled. The
+// others serve on, the status tells, and nobody is replaced before replaceAfter; where that is short, the member is
+// replaced, and stays out when its node is back.
 import { checkMembers } from '../support/e2e/check.ts';
 import { moveLeader } from '../support/e2e/etcd.ts';
 import { applyCluster, waitUntilSettled, untilCluster, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';

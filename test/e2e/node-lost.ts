@@ -1,5 +1,6 @@
-// A node lost for good: the machine does not answer, its kubelet is dead, its object is deleted. After replaceAfter its members are
-// replaced on another node, and nothing waits for what is left of them, also not an upgrade that was under way.
+// A node lost for good: the machine does not answer, its kubelet is dead, its object is deleted. After replaceAfter its
+// members are replaced on another node, and nothing waits for what is left of them, also not an upgrade that was under
+// way.
 import { applyCluster, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods } from '../support/e2e/members.ts';

@@ -1,5 +1,6 @@
-// The only member is on a node with room for one Pod, and the spec changes. The replacement finds no place, and takes none: the member
-// comes back when its Pod is deleted. With `rollout.onlyMember: Restart` the change reaches the member.
+// The only member is on a node with room for one Pod, and the spec changes. The replacement finds no place, and takes
+// none: the member comes back when its Pod is deleted. With `rollout.onlyMember: Restart` the change reaches the
+// member.
 import { checkSameMembers } from '../support/e2e/check.ts';
 import { applyCluster, waitForPlan, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

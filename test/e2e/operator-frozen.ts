@@ -1,5 +1,5 @@
-// The replica that works here is stopped in the middle of its steps for longer than its Lease, another takes over and does them, and the
-// first one goes on where it was, not knowing. Whatever both had in hand is done exactly once.
+// The replica that works here is stopped in the middle of its steps for longer than its Lease, another takes over and
+// does them, and the first one goes on where it was, not knowing. Whatever both had in hand is done exactly once.
 import { countCreations } from '../support/e2e/creation-counts.ts';
 import { checkMembers } from '../support/e2e/check.ts';
 import { followerOf } from '../support/e2e/etcd.ts';

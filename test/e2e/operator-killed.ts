@@ -1,5 +1,5 @@
-// The operator killed again and again, while clusters are born, scaled and pushed about: whatever it had half done, each comes to rest
-// with what was asked for, nothing is left over, and no acknowledged write is lost.
+// The operator killed again and again, while clusters are born, scaled and pushed about: whatever it had half done,
+// each comes to rest with what was asked for, nothing is left over, and no acknowledged write is lost.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';

@@ -1,5 +1,6 @@
-// Three replicas, and clusters in six namespaces that are edited all the time. One replica is killed, one is cut off, and one is drained.
-// The logs of the replicas show that they worked on each cluster one after the other, and each cluster is looked at after each fault.
+// Three replicas, and clusters in six namespaces that are edited all the time. One replica is killed, one is cut off,
+// and one is drained. The logs of the replicas show that they worked on each cluster one after the other, and each
+// cluster is looked at after each fault.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lease } from '../../src/kube/objects.ts';
 import { replicaOwning, parseShardTable } from '../../src/kube/sharding/shard-table.ts';

@@ -1,4 +1,5 @@
-// A setting of the operator that alters the Pods of members, changed and taken back, as by `helm upgrade`: it reaches them one at a time, under a writer.
+// A setting of the operator that alters the Pods of members, changed and taken back, as by `helm upgrade`: it reaches
+// them one at a time, under a writer.
 import { checkSameMembers } from '../support/e2e/check.ts';
 import { waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

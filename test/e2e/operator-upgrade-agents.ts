@@ -1,4 +1,5 @@
-// This version replaces the previous release while the agents of that release work: a recorder, a feeder, or the Pod of a restore.
+// This version replaces the previous release while the agents of that release work: a recorder, a feeder, or the Pod of
+// a restore.
 import { labels } from '../../src/crd/labels.ts';
 import { imageReference } from '../../tools/build/images.ts';
 import { buildEarlierRelease, type PinnedRelease } from '../support/e2e/earlier-release.ts';
@@ -77,7 +78,10 @@ export const upgradeFromSecondRelease: Scenario = {
   },
 };
 
-/** Old agents usually run only for seconds after the upgrade. Here `--agent-image` keeps them, and the old feeder does the cutover. */
+/**
+ * Old agents usually run only for seconds after the upgrade. Here `--agent-image` keeps them, and the old feeder does
+ * the cutover.
+ */
 export const upgradeWithOldAgents: Scenario = {
   ...common,
   name: 'operator-upgrade-old-agents',
@@ -182,7 +186,8 @@ async function beginBackup(run: ScenarioRun) {
 /** The only base snapshot is older than the upgrade, so this restore replays all writes during the upgrade. */
 async function restoresAllWrites(run: ScenarioRun, writer: Writer, name: string): Promise<void> {
   const written = await writer.acknowledged();
-  // The last segment can have writes behind its own time. So the time to restore is one at which the store had them all.
+  // The last segment can have writes behind its own time. So the time to restore is one at which the store had them
+  // all.
   await waitUntilRecorded(run);
   const time = Date.now();
   await putAsAdmin(run, 'later', 'made');

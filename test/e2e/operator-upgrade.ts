@@ -1,5 +1,5 @@
-// The first release creates clusters, certificates, users, a schedule and snapshots. This version takes over under a writer, with CRDs
-// and roles, and all of that works on. No member restarts, unless the changelog says so.
+// The first release creates clusters, certificates, users, a schedule and snapshots. This version takes over under a
+// writer, with CRDs and roles, and all of that works on. No member restarts, unless the changelog says so.
 import { labels } from '../../src/crd/labels.ts';
 import { buildEarlierRelease } from '../support/e2e/earlier-release.ts';
 import { applyCluster, getCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';

@@ -1,5 +1,5 @@
-// `kubectl delete --cascade=orphan`, and the same object applied again, as between two GitOps tools: the members are recognised and go
-// on without a restart, while a writer writes.
+// `kubectl delete --cascade=orphan`, and the same object applied again, as between two GitOps tools: the members are
+// recognised and go on without a restart, while a writer writes.
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, deleteCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

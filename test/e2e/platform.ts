@@ -1,5 +1,6 @@
-// `pod.securityProfile: Platform`, first where nobody sets a user, then where policies act as OpenShift does. Members with TLS, a snapshot on a
-// volume with its verification, a restore, a recovery and an upgrade all work with a user and a group that no image knows.
+// `pod.securityProfile: Platform`, first where nobody sets a user, then where policies act as OpenShift does. Members
+// with TLS, a snapshot on a volume with its verification, a restore, a recovery and an upgrade all work with a user and
+// a group that no image knows.
 import { applyCluster, waitUntilSettled, untilCluster, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { loseFollowers, requestQuorumRecovery } from '../support/e2e/lost-quorum.ts';

@@ -14,7 +14,10 @@ import { fromSources, pluginIn, says } from './plugin.ts';
 
 type Plugin = ReturnType<typeof pluginIn>;
 
-/** The hold must outlast the ten minutes that applications get anyway, so this mostly waits. `ca-replaced` has the end of a rotation. */
+/**
+ * The hold must outlast the ten minutes that applications get anyway, so this mostly waits. `ca-replaced` has the end
+ * of a rotation.
+ */
 export const pluginOperations: Scenario = {
   name: 'plugin-operations',
   level: 'full',

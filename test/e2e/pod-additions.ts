@@ -1,4 +1,5 @@
-// A cluster signs JWTs with a key of the user. A broken addition stops the rollout at one member, and one that Kubernetes refuses stops no member.
+// A cluster signs JWTs with a key of the user. A broken addition stops the rollout at one member, and one that
+// Kubernetes refuses stops no member.
 import { generateKeyPairSync } from 'node:crypto';
 import { applyCluster, untilCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

@@ -1,5 +1,5 @@
-// In a namespace with a mesh and a required label, everything beside the members gets through: a snapshot with its verification, a restore, an
-// upgrade, and a deletion after the end of the cluster. No such Pod goes on running.
+// In a namespace with a mesh and a required label, everything beside the members gets through: a snapshot with its
+// verification, a restore, an upgrade, and a deletion after the end of the cluster. No such Pod goes on running.
 import { labels } from '../../src/crd/labels.ts';
 import { imageReference } from '../../tools/build/images.ts';
 import { applyCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';

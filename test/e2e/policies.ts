@@ -82,7 +82,9 @@ const halfWay: Scenario = {
   },
 };
 
-/** Nothing is at this address. A policy replaces it by the address of the images when a Pod is created, and not later. */
+/**
+ * Nothing is at this address. A policy replaces it by the address of the images when a Pod is created, and not later.
+ */
 const repository = 'registry.invalid/etcd-development/etcd';
 
 const mirror: Scenario = {

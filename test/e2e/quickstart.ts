@@ -1,4 +1,5 @@
-// A new user follows docs/quickstart.md, command by command: with the operator that runs, or with one from the files of a release.
+// A new user follows docs/quickstart.md, command by command: with the operator that runs, or with one from the files of
+// a release.
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { operatorVersion } from '../../src/version.ts';

@@ -1,5 +1,6 @@
-// Two of three volumes are lost for good under a writer. A person says that the cluster continues with the third one, and it serves again. The
-// leader survives, because it has every write that was acknowledged: so none is lost. Its old PVC stays.
+// Two of three volumes are lost for good under a writer. A person says that the cluster continues with the third one,
+// and it serves again. The leader survives, because it has every write that was acknowledged: so none is lost. Its old
+// PVC stays.
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

@@ -1,5 +1,5 @@
-// What can be lost of one member, under a writer: its Pod, its claim, and, of the leader, the volume itself. The Pod comes back as the
-// same member; of lost data a new member is made, and the old one's identity is never used again.
+// What can be lost of one member, under a writer: its Pod, its claim, and, of the leader, the volume itself. The Pod
+// comes back as the same member; of lost data a new member is made, and the old one's identity is never used again.
 import { checkMembers } from '../support/e2e/check.ts';
 import { followerOf, leaderOf } from '../support/e2e/etcd.ts';
 import { waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';

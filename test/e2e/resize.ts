@@ -1,5 +1,5 @@
-// Changed `resources` reach three members under a writer, and no container restarts. What an autoscaler sets stays. A change that
-// Kubernetes cannot make in place restarts the members, and the status says why.
+// Changed `resources` reach three members under a writer, and no container restarts. What an autoscaler sets stays. A
+// change that Kubernetes cannot make in place restarts the members, and the status says why.
 import { checkSameMembers } from '../support/e2e/check.ts';
 import {
   applyCluster,

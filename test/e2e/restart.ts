@@ -1,5 +1,6 @@
-// An EtcdOperation restarts three members one at a time, under a writer; one that is asked for outside of the windows waits, as a change of
-// the spec does, until it is deleted, and one that ignores them does not; the only member is replaced.
+// An EtcdOperation restarts three members one at a time, under a writer; one that is asked for outside of the windows
+// waits, as a change of the spec does, until it is deleted, and one that ignores them does not; the only member is
+// replaced.
 import { checkMembers, checkSameMembers } from '../support/e2e/check.ts';
 import { applyCluster, conditionOf, getCluster, waitForPlan, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

@@ -1,4 +1,5 @@
-// A snapshot of a cluster with TLS and users comes back as docs/restore.md says: beside the cluster, without authentication, and in place.
+// A snapshot of a cluster with TLS and users comes back as docs/restore.md says: beside the cluster, without
+// authentication, and in place.
 import {
   applyCluster,
   getCluster,
@@ -54,7 +55,10 @@ export const restoreWithUsers: Scenario = {
   },
 };
 
-/** Without TLS, the operator restores nothing. The users are those of the snapshot. Agents also reach members that accept http and https. */
+/**
+ * Without TLS, the operator restores nothing. The users are those of the snapshot. Agents also reach members that
+ * accept http and https.
+ */
 async function beside(run: ScenarioRun, written: readonly Write[]): Promise<void> {
   const spec = { size: 3, bootstrap: { restore } };
   await applyCluster(run, 'again', spec);

@@ -1,5 +1,5 @@
-// Snapshots that were taken under writes come back: with another name, in another namespace, and in place. Each cluster then has every write that
-// was acknowledged before the snapshot began.
+// Snapshots that were taken under writes come back: with another name, in another namespace, and in place. Each cluster
+// then has every write that was acknowledged before the snapshot began.
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { checkMembers } from '../support/e2e/check.ts';
 import { revisionsOf } from '../support/e2e/etcd.ts';

@@ -1,5 +1,6 @@
-// What becomes of the data of a deleted cluster, and of a new one of its name: kept and taken over, kept and left alone, deleted. The
-// fourth, kept and asked about, is delete.ts. However it is deleted, claims go only where the spec says so.
+// What becomes of the data of a deleted cluster, and of a new one of its name: kept and taken over, kept and left
+// alone, deleted. The fourth, kept and asked about, is delete.ts. However it is deleted, claims go only where the spec
+// says so.
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, deleteCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

@@ -38,7 +38,10 @@ export const saved: Scenario = {
   },
 };
 
-/** Two runs: a restore proves each snapshot, the second one replaces the first, and the cluster says that it is backed up. */
+/**
+ * Two runs: a restore proves each snapshot, the second one replaces the first, and the cluster says that it is backed
+ * up.
+ */
 export const schedule: Scenario = {
   name: 'snapshot-schedule',
   level: 'full',

@@ -1,4 +1,5 @@
-// Scaling under a writer, up and down: every size comes to rest and is whole, no acknowledged write is lost, and quorum never is.
+// Scaling under a writer, up and down: every size comes to rest and is whole, no acknowledged write is lost, and quorum
+// never is.
 import type { Scenario } from '../support/e2e/scenario.ts';
 import { runResizeSequence } from '../support/e2e/sizes.ts';
 

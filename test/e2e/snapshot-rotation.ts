@@ -1,4 +1,5 @@
-// The Secret and the ServiceAccount that stored three snapshots are replaced by others. Restores and the deletion of all three go on.
+// The Secret and the ServiceAccount that stored three snapshots are replaced by others. Restores and the deletion of
+// all three go on.
 import { serviceAccountKind } from '../../src/kube/objects.ts';
 import { applyCluster, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';

@@ -1,4 +1,5 @@
-// Snapshots on a volume, of a cluster under a writer. The newest one stays in the store when its object is deleted, and the others do not.
+// Snapshots on a volume, of a cluster under a writer. The newest one stays in the store when its object is deleted, and
+// the others do not.
 import { statusOf } from '../support/e2e/etcd.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdSnapshots, podKind } from '../support/e2e/kinds.ts';
@@ -32,7 +33,9 @@ export const snapshot: Scenario = {
   },
 };
 
-/** The Secret comes later than the EtcdSnapshot: the status says what is missing, and the snapshot continues by itself. */
+/**
+ * The Secret comes later than the EtcdSnapshot: the status says what is missing, and the snapshot continues by itself.
+ */
 export const snapshotInS3: Scenario = {
   name: 'snapshot-in-s3',
   level: 'full',

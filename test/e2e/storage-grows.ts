@@ -1,4 +1,5 @@
-// With `storage.maxSize`, steadily growing data passes its first quota without an alarm. No driver of the local cluster expands volumes, so that is played here.
+// With `storage.maxSize`, steadily growing data passes its first quota without an alarm. No driver of the local cluster
+// expands volumes, so that is played here.
 import { setTimeout as delay } from 'node:timers/promises';
 import { put } from '../support/e2e/etcd.ts';
 import { getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';

@@ -1,4 +1,5 @@
-// Nothing turns authentication off behind the back of tenants: no old snapshot, no option of a restore, and no single edit.
+// Nothing turns authentication off behind the back of tenants: no old snapshot, no option of a restore, and no single
+// edit.
 import { applyCluster, getCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdOperations } from '../support/e2e/kinds.ts';

@@ -1,4 +1,5 @@
-// Two tenants share a cluster. Each has only its Secret and etcdctl, and tries all that test/support/tenants/attempts.ts lists.
+// Two tenants share a cluster. Each has only its Secret and etcdctl, and tries all that
+// test/support/tenants/attempts.ts lists.
 import { etcdUsers } from '../../src/crd/kinds.ts';
 import { annotations } from '../../src/crd/labels.ts';
 import { applyCluster, waitUntilSettled, untilCluster, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';

@@ -95,7 +95,10 @@ async function goTo(run: ScenarioRun, name: string, { size, mode }: Goal): Promi
   await expectModes(run, expected, name);
 }
 
-/** A person issues the certificate that members show their clients. Then etcdctl and applications still need one of the cluster's own CA. */
+/**
+ * A person issues the certificate that members show their clients. Then etcdctl and applications still need one of the
+ * cluster's own CA.
+ */
 export const tlsFromSecret: Scenario = {
   name: 'tls-from-secret',
   level: 'full',
@@ -123,7 +126,10 @@ export const tlsFromSecret: Scenario = {
 
 const hour = 3_600_000;
 
-/** Members get another CA, and go two minors up, over https only. The new CA issues certificates after ten minutes, and not in this test. */
+/**
+ * Members get another CA, and go two minors up, over https only. The new CA issues certificates after ten minutes, and
+ * not in this test.
+ */
 export const tlsUpgrade: Scenario = {
   name: 'tls-upgrade',
   level: 'full',
@@ -141,7 +147,10 @@ export const tlsUpgrade: Scenario = {
   },
 };
 
-/** The whole way, as docs/tls.md describes it. Applications get ten minutes for each step, so this takes half an hour, and mostly waits. */
+/**
+ * The whole way, as docs/tls.md describes it. Applications get ten minutes for each step, so this takes half an hour,
+ * and mostly waits.
+ */
 export const tlsRotation: Scenario = {
   name: 'ca-replaced',
   level: 'full',

@@ -1,4 +1,5 @@
-// Twenty clusters at once, made and deleted: none waits for another's trouble, each is whole, and nothing of them stays.
+// Twenty clusters at once, made and deleted: none waits for another's trouble, each is whole, and nothing of them
+// stays.
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, deleteCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { memberClaims, memberPods, namesOf } from '../support/e2e/members.ts';

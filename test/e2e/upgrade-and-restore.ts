@@ -1,5 +1,6 @@
-// Three members with TLS, users and a continuous backup go from an early patch of etcd 3.4 to 3.7 under writes. Then they are restored
-// in place to a point in time. One application with a password works through all of that, and is never restarted.
+// Three members with TLS, users and a continuous backup go from an early patch of etcd 3.4 to 3.7 under writes. Then
+// they are restored in place to a point in time. One application with a password works through all of that, and is
+// never restarted.
 import { versions } from '../../tools/build/catalog.mjs';
 import { hasPrebuilt } from '../../tools/build/conda.mjs';
 import { ensureEarlyEtcdImage } from '../../tools/build/images.ts';
@@ -60,7 +61,10 @@ export const upgradeAndRestore: Scenario = {
   },
 };
 
-/** The restore tool of an early patch resolves the name of the new member, which has no Service yet. Members that join then need a restart to accept passwords. */
+/**
+ * The restore tool of an early patch resolves the name of the new member, which has no Service yet. Members that join
+ * then need a restart to accept passwords.
+ */
 export const restoreOnEarlyPatch: Scenario = {
   name: 'restore-on-early-patch',
   level: 'full',
@@ -113,7 +117,10 @@ const hasPanicked = ({ status }: MemberPod): boolean =>
 /** Far more than a new login needs. A client with a token that etcd never answers waits for ever. */
 const loginSeconds = 120;
 
-/** Waits until each client of the writer has a new acknowledged write, and returns the new writes. Each client has its own token. */
+/**
+ * Waits until each client of the writer has a new acknowledged write, and returns the new writes. Each client has its
+ * own token.
+ */
 async function eachClientWrites(run: ScenarioRun, writer: Writer) {
   const before = await writer.acknowledged();
   const clientsIn = (writes: typeof before) => new Set(writes.map(({ key }) => key.replace(/\d+$/, ''))).size;

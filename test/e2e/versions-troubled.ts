@@ -1,5 +1,5 @@
-// A walk to another version meets trouble: a member that is down before it begins, and a volume that is lost in the middle of a downgrade,
-// when nobody can join. It waits, says why, and ends where it was to end.
+// A walk to another version meets trouble: a member that is down before it begins, and a volume that is lost in the
+// middle of a downgrade, when nobody can join. It waits, says why, and ends where it was to end.
 import { followerOf } from '../support/e2e/etcd.ts';
 import { applyCluster, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

@@ -1,5 +1,6 @@
-// Members are walked from version to version in place, under the recording writer: up over three minors in one edit, down by etcd's own
-// downgrade and up again, back in the middle, with one member, on a cluster that nobody writes to, and while the operator is killed.
+// Members are walked from version to version in place, under the recording writer: up over three minors in one edit,
+// down by etcd's own downgrade and up again, back in the middle, with one member, on a cluster that nobody writes to,
+// and while the operator is killed.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { applyCluster, getCluster, waitForPlan } from '../support/e2e/etcdcluster.ts';
 import { killOperator, waitForOtherOwner } from '../support/e2e/operator.ts';

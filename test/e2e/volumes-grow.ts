@@ -1,6 +1,6 @@
-// Under a writer: volumes grow one at a time while all serve, and the quota follows; members move to another class, and to larger volumes of
-// a class that can't grow, without one of them being restarted with a quota ahead of its volume. No driver of the local cluster makes
-// volumes larger, so that is played here.
+// Under a writer: volumes grow one at a time while all serve, and the quota follows; members move to another class, and
+// to larger volumes of a class that can't grow, without one of them being restarted with a quota ahead of its volume.
+// No driver of the local cluster makes volumes larger, so that is played here.
 import { wholeQuantity } from '../../src/values/quantity.ts';
 import { provisionerName } from '../../tools/cluster/volumes.ts';
 import type { Claim } from '../../src/kube/objects.ts';

@@ -1,5 +1,6 @@
-// Two volumes lost at once. Of five that is a minority: both members are replaced, on etcd 3.4 as well, which lets nobody in while dead
-// ones are listed. Of three it is quorum: the status names who is missing and why, and what is left of the data is not touched.
+// Two volumes lost at once. Of five that is a minority: both members are replaced, on etcd 3.4 as well, which lets
+// nobody in while dead ones are listed. Of three it is quorum: the status names who is missing and why, and what is
+// left of the data is not touched.
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, conditionOf, getCluster, waitForPlan, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

@@ -1,5 +1,6 @@
-// A disk wiped under a running claim, then a cold start with that member first and alone. It must not come up: with an empty store under
-// the old identity it would acknowledge writes that the others do not know, and lose those that they do. The other two carry on with all, and another member takes its place.
+// A disk wiped under a running claim, then a cold start with that member first and alone. It must not come up: with an
+// empty store under the old identity it would acknowledge writes that the others do not know, and lose those that they
+// do. The other two carry on with all, and another member takes its place.
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkMembers } from '../support/e2e/check.ts';

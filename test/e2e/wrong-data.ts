@@ -1,5 +1,6 @@
-// A cold start after a value has changed on one of three disks. Members that start together start without etcd's check at boot, so the operator
-// must find the difference before clients use that member. Then another member takes its place.
+// A cold start after a value has changed on one of three disks. Members that start together start without etcd's check
+// at boot, so the operator must find the difference before clients use that member. Then another member takes its
+// place.
 import { checkMembers } from '../support/e2e/check.ts';
 import { corruptValue, expectOriginalValue, putValue } from '../support/e2e/damage.ts';
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';

@@ -1,5 +1,5 @@
-// Under a writer: members whose volumes are bound to their nodes leave them for the zone that the spec names, and then for all but that
-// zone. Those that are there already only take up the spec.
+// Under a writer: members whose volumes are bound to their nodes leave them for the zone that the spec names, and then
+// for all but that zone. Those that are there already only take up the spec.
 import { checkMembers } from '../support/e2e/check.ts';
 import { applyCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';

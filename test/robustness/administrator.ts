@@ -31,8 +31,8 @@ export async function followAdvice(subject: Subject, signal: AbortSignal): Promi
 }
 
 /**
- * The command of a stalled plan, unless it would hide a fault. Each cluster of a run has a backup, so none needs to be deleted. And each restore asks for
- * data that was offered, so it must succeed unless its snapshot was deleted.
+ * The command of a stalled plan, unless it would hide a fault. Each cluster of a run has a backup, so none needs to be
+ * deleted. And each restore asks for data that was offered, so it must succeed unless its snapshot was deleted.
  */
 export function commandToFollow({ kind, reason, action = '' }: Partial<PlanStatus> = {}): string | undefined {
   const command = kind === 'Stalled' ? commandIn(action) : undefined;
@@ -42,7 +42,10 @@ export function commandToFollow({ kind, reason, action = '' }: Partial<PlanStatu
     : command;
 }
 
-/** The edit that the status asks for after a downgrade by two minors. Without it, the invalid spec would hold up the rest of the schedule. */
+/**
+ * The edit that the status asks for after a downgrade by two minors. Without it, the invalid spec would hold up the
+ * rest of the schedule.
+ */
 export function versionCorrection(
   namespace: string,
   name: string,

@@ -52,7 +52,8 @@ export interface RestoreRequest {
 /** The epoch of a cluster whose data an EtcdOperation has replaced. */
 export function replacedEpoch(status: EtcdClusterStatus, recovery: RecoveryStatus, request: RestoreRequest): Epoch {
   const { restore } = request;
-  // A restore of the newest data can copy a member, in order to lose nothing. Any other target must come from the store.
+  // A restore of the newest data can copy a member, in order to lose nothing. Any other target must come from the
+  // store.
   const isOfSurvivor = restore === undefined || (restore.target === 'Newest' && recovery.survivor !== undefined);
   const survived = {
     cluster: status.clusterID,
@@ -65,7 +66,10 @@ export function replacedEpoch(status: EtcdClusterStatus, recovery: RecoveryStatu
   return { ...(isOfSurvivor ? survived : restoredEpoch(status, request)), lacksRevisionBump };
 }
 
-/** The epoch of a cluster that was restored from the store. The request sets the limits, so a status cannot excuse another target. */
+/**
+ * The epoch of a cluster that was restored from the store. The request sets the limits, so a status cannot excuse
+ * another target.
+ */
 export function restoredEpoch({ clusterID, bootstrap }: EtcdClusterStatus, request: RestoreRequest): Epoch {
   const { target = 'Snapshot', time } = request.restore ?? {};
   const source = target === 'Snapshot' ? request.snapshot?.status : bootstrap?.reached;

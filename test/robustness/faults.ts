@@ -1,4 +1,5 @@
-// What happens to the cluster meanwhile. Each fault ends by itself, and touches only processes and links of the local cluster.
+// What happens to the cluster meanwhile. Each fault ends by itself, and touches only processes and links of the local
+// cluster.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PodProcesses } from '../../tools/cluster/cluster.ts';
 import { cutLinks, losePackets, slowDisk, stallDisk, type Fault } from '../support/degraded/faults.ts';

@@ -1,4 +1,5 @@
-// After the last step: the cluster settles with nothing left over, and the points in time that its status offers can be restored.
+// After the last step: the cluster settles with nothing left over, and the points in time that its status offers can be
+// restored.
 import { applyCluster, conditionOf, deleteCluster, getCluster, isSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';

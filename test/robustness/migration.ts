@@ -119,7 +119,10 @@ function waitForResult(subject: Subject, name: string): Promise<boolean> {
   });
 }
 
-/** Follows the manual if a rollback stalls: unpauses the source, and gives the standby up once the source is restored. Resolves to whether it did the latter. */
+/**
+ * Follows the manual if a rollback stalls: unpauses the source, and gives the standby up once the source is restored.
+ * Resolves to whether it did the latter.
+ */
 async function handleStalledRollback(subject: Subject): Promise<boolean> {
   const { plan, standby } = (await getCluster(subject, standbyName)).status ?? {};
   if (plan?.kind !== 'Stalled' || plan.reason !== 'TakingBack') return false;

@@ -89,7 +89,10 @@ async function performAll(subject: Subject, steps: readonly Step[]): Promise<rea
   return problemsOf(results);
 }
 
-/** Resolves to false if the step is impossible at its time, such as a downgrade of the oldest version. A step that never ends is a problem. */
+/**
+ * Resolves to false if the step is impossible at its time, such as a downgrade of the oldest version. A step that never
+ * ends is a problem.
+ */
 async function perform(subject: Subject, step: Step): Promise<boolean> {
   await sleep(step.at * 1000);
   try {

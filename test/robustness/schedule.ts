@@ -1,4 +1,5 @@
-// The schedule of a robustness run: a configuration and timed steps, drawn from a seed. As a file, it can be edited and replayed.
+// The schedule of a robustness run: a configuration and timed steps, drawn from a seed. As a file, it can be edited and
+// replayed.
 import { KindGuard, Type, type Static } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
 import { Document, parse, visit } from 'yaml';

@@ -68,7 +68,10 @@ function accessSpec({ namespace }: ScenarioRun, { access }: Configuration) {
 
 export const currentCluster = (subject: Subject) => getCluster(subject, subject.name);
 
-/** Throws until the cluster has a snapshot. Without one, lost volumes can leave nothing to restore, and so nothing to test. */
+/**
+ * Throws until the cluster has a snapshot. Without one, lost volumes can leave nothing to restore, and so nothing to
+ * test.
+ */
 export async function assertHasSnapshot({ api, namespace, name }: Subject): Promise<void> {
   const snapshots = await api.list(etcdSnapshots, { namespace });
   if (!snapshots.some(({ spec, status }) => spec.clusterName === name && status?.result === 'Succeeded'))
@@ -80,7 +83,10 @@ export async function patchSpec(subject: Subject, spec: object, name = subject.n
   subject.logProgress(`patched ${name}: ${JSON.stringify(spec)}`);
 }
 
-/** Undoes a temporary edit. It retries while the API server is stopped: otherwise the edit would last for the rest of the run. */
+/**
+ * Undoes a temporary edit. It retries while the API server is stopped: otherwise the edit would last for the rest of
+ * the run.
+ */
 export const revertSpec = (subject: Subject, spec: () => object): Promise<void> =>
   until('the edit to be undone', async () => ({ is: await patchSpec(subject, spec()) }));
 

@@ -264,7 +264,10 @@ export const parseImageVersion = (image = ''): string => image.replace(/^.*:v/, 
 /** The changes when a member's PVC is gone. Its latches go too: they were stored on it. */
 export const noClaim: Changes = { claim: 'none', data: false, latch: noLatch, proof: undefined };
 
-/** The changes for a new Pod from the current spec. If its old node is gone, it lands on another one that lacks its volume. */
+/**
+ * The changes for a new Pod from the current spec. If its old node is gone, it lands on another one that lacks its
+ * volume.
+ */
 const newPod = (w: SimState, m: SimMember, role: SimMember['role']): Changes => ({
   pod: 'pending',
   isCrowdedOut: false,
@@ -311,7 +314,10 @@ function etcdAcceptsPromotion(w: SimState, m: SimMember): boolean {
   return isReady && hasQuorum(w) && startedVoterCount(w) + 1 >= quorumSize(voterCount(w) + 1);
 }
 
-/** etcd's own check: a quorum of the remaining voters must be started, and also connected unless the removed voter is the one that is down. */
+/**
+ * etcd's own check: a quorum of the remaining voters must be started, and also connected unless the removed voter is
+ * the one that is down.
+ */
 function etcdAcceptsRemoval(w: SimState, m: SimMember, via: string): boolean {
   const rest = voterCount(w) - 1;
   if (m.listed !== 'voter' || !hasQuorum(w) || rest === 0) return false;

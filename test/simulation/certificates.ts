@@ -1,4 +1,5 @@
-// Simulates the certificate controller between two observations, and detects TLS states in which members could never reach each other.
+// Simulates the certificate controller between two observations, and detects TLS states in which members could never
+// reach each other.
 import { wantedTLS } from '../../src/controllers/cluster/desired/tls.ts';
 import type { EtcdClusterSpec } from '../../src/crd/schema/etcdcluster.ts';
 import { clientModes, peerModes, type MemberTLS } from '../../src/etcd/tls-arguments.ts';
@@ -35,7 +36,10 @@ export function advanceCertificates(w: SimState): SimState {
 const issuerOf = ({ tls }: SimState): string => authorityOf(tls).issuer?.digest ?? '';
 const authorityOf = ({ authorities: which }: ClusterTLS): CAState => authorities[which];
 
-/** Whether the kubelet is about to write a new certificate for the member. A kubelet that does not answer writes nothing. */
+/**
+ * Whether the kubelet is about to write a new certificate for the member. A kubelet that does not answer writes
+ * nothing.
+ */
 const needsNewCertificate = (w: SimState, m: SimMember): boolean =>
   m.pod !== 'none' &&
   m.tls.used !== 'Off Off' &&

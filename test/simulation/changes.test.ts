@@ -1,5 +1,5 @@
-// A changed spec reaches every member, whatever is the matter with one of them, without a quorum lost or a loop; also where it is changed
-// again, a member fails, or somebody interferes at any point of it.
+// A changed spec reaches every member, whatever is the matter with one of them, without a quorum lost or a loop; also
+// where it is changed again, a member fails, or somebody interferes at any point of it.
 import { expect, test } from '@jest/globals';
 import { crashLoopStates, rolloutStates, outdatedStates } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';

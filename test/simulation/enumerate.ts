@@ -1,5 +1,5 @@
-// Enumerates all small initial states: a cluster to be bootstrapped (bootstrap-states.ts), or a running one with a few faults. Members are a multiset: names
-// matter to no rule, except as a tie-breaker.
+// Enumerates all small initial states: a cluster to be bootstrapped (bootstrap-states.ts), or a running one with a few
+// faults. Members are a multiset: names matter to no rule, except as a tie-breaker.
 import { quorumSize } from '../../src/etcd/quorum.ts';
 import {
   leftoverConditions,
@@ -67,7 +67,10 @@ export function* publishTimeoutStates(count: number, sizes: readonly number[], m
 /** The members besides the voters, each as a condition and a factory. */
 export type ExtraMembers = readonly (readonly [Condition, (index: number) => SimMember])[];
 
-/** What the members run and are latched to run, before any fault is applied. Voters that are alike get the identical object. */
+/**
+ * What the members run and are latched to run, before any fault is applied. Voters that are alike get the identical
+ * object.
+ */
 export interface MemberBaseline {
   readonly voter: (index: number) => Partial<SimMember>;
   readonly others: Partial<SimMember>;
@@ -215,7 +218,10 @@ export function* rolloutStates(
     yield { ...w, members: w.members.map((m) => ({ ...m, outdated: by })) };
 }
 
-/** Voters whose data differs in every way, of a small or a large database, with and without an alarm. Of an even number one is missing. */
+/**
+ * Voters whose data differs in every way, of a small or a large database, with and without an alarm. Of an even number
+ * one is missing.
+ */
 export function* divergedDataStates(count: number, odd: Partial<SimState> = {}): Generator<SimState> {
   for (const contents of partitions(count)) {
     const conditions = contents.map((content) => conditionByContent.get(content) ?? (() => ({})));

@@ -222,7 +222,10 @@ function electLeader(w: SimState): SimState {
   return elected === undefined ? w : { ...w, leader: elected.name };
 }
 
-/** With a quorum, running members join, connect and catch up; also before the first observation of a cluster just bootstrapped. */
+/**
+ * With a quorum, running members join, connect and catch up; also before the first observation of a cluster just
+ * bootstrapped.
+ */
 function catchUpMembers(w: SimState): SimState {
   if (!hasQuorum(w)) return w;
   let isMoved = false;

@@ -1,5 +1,6 @@
-// The state explorer. Runs a state to its end: observe, plan, act, let the cluster advance, repeat; when nothing changes any more, time passes. Also restarts
-// from every point where the operator may be killed between two steps of one plan, or loses its memory.
+// The state explorer. Runs a state to its end: observe, plan, act, let the cluster advance, repeat; when nothing
+// changes any more, time passes. Also restarts from every point where the operator may be killed between two steps of
+// one plan, or loses its memory.
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Plan } from '../../src/controllers/cluster/plan.ts';
 import { downgradeStatusOf } from '../../src/controllers/cluster/rules/members/downgrade.ts';
@@ -73,7 +74,10 @@ export class Explorer {
     return this.findings.length >= this.#maxFindings;
   }
 
-  /** Explores from one initial state. Disturbances apply to the states on its way, not to those that follow a disturbance. */
+  /**
+   * Explores from one initial state. Disturbances apply to the states on its way, not to those that follow a
+   * disturbance.
+   */
   explore(world: SimState): void {
     this.worlds += 1;
     const met: SimState[] = [];
@@ -87,7 +91,10 @@ export class Explorer {
     }
   }
 
-  /** Reconciles until an end or a visited state. `killed` collects the states where the operator may be killed, `met` those visited. */
+  /**
+   * Reconciles until an end or a visited state. `killed` collects the states where the operator may be killed, `met`
+   * those visited.
+   */
   #walk(start: SimState, killed: SimState[] = [], met: SimState[] = []): void {
     const path = new Set<string>();
     this.#path = [];
@@ -198,7 +205,10 @@ function withLearnerProgress(before: readonly SimMember[], isLed: boolean): read
 
 const progressOf = (behind: boolean) => (behind ? ('behind' as const) : ('caught up' as const));
 
-/** Lets time pass when nothing else changes: short timers become long, and withdrawals expire. Undefined: that changes nothing. */
+/**
+ * Lets time pass when nothing else changes: short timers become long, and withdrawals expire. Undefined: that changes
+ * nothing.
+ */
 function advanceTime(before: SimState): SimState | undefined {
   const w = afterLongTime(before);
   const words = Object.entries(w.memory.since);

@@ -1,4 +1,5 @@
-// Invariants on steps while the voters' data differs. Checked against their true data, where the operator could know it.
+// Invariants on steps while the voters' data differs. Checked against their true data, where the operator could know
+// it.
 import type { StepInvariants } from './invariants-versions.ts';
 import { answersOperator, isUp, voters, type SimState, type SimMember } from './state.ts';
 

@@ -1,4 +1,5 @@
-// Invariants on end states: a settled cluster is fully healthy, and a waiting one has a message and leaves nothing undone that could be done.
+// Invariants on end states: a settled cluster is fully healthy, and a waiting one has a message and leaves nothing
+// undone that could be done.
 import { isTimerOfKind } from '../../src/controllers/cluster/assess/timers.ts';
 import { rules, type Plan } from '../../src/controllers/cluster/plan.ts';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';

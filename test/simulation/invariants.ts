@@ -1,4 +1,5 @@
-// Invariants on every step of the operator. Checked against the true simulation state, not what the operator saw. For end states see invariants-end.ts.
+// Invariants on every step of the operator. Checked against the true simulation state, not what the operator saw. For
+// end states see invariants-end.ts.
 import { quorumSize } from '../../src/etcd/quorum.ts';
 import type { Timer } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Step, StepKind } from '../../src/controllers/cluster/steps/step.ts';
@@ -82,7 +83,10 @@ export const hasSuccessor = (w: SimState): boolean =>
 const isSuccessor = (m: SimMember): boolean => isHeldNewMember(m) || (m.listed === 'learner' && m.joined && isUp(m));
 const isHeldNewMember = (m: SimMember): boolean => m.listed === 'no' && m.pod === 'awaitsTicket' && isUnused(m);
 
-/** Whether the member was never told to start. Includes one that somebody removed from the list before anything was latched. */
+/**
+ * Whether the member was never told to start. Includes one that somebody removed from the list before anything was
+ * latched.
+ */
 const isUnused = ({ hasRun, latch, ticket }: SimMember): boolean =>
   !hasRun && latch.id === 0 && latch.removed === undefined && ticket === 'none';
 

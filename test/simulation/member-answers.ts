@@ -81,7 +81,10 @@ export const withPeerMetrics = (w: SimState, members: readonly ObservedMember[])
     };
   });
 
-/** A voter's active peers. One that wrongly sees them as disconnected is corrected by its probes: they keep succeeding, so their result count is constant. */
+/**
+ * A voter's active peers. One that wrongly sees them as disconnected is corrected by its probes: they keep succeeding,
+ * so their result count is constant.
+ */
 function peerMetricsOf(w: SimState, m: SimMember): Pick<Reachable, 'activePeers' | 'probes'> {
   if (!isUp(m)) return { activePeers: [] };
   const others = w.members.filter(

@@ -107,7 +107,10 @@ function certificatesOf({ tls }: SimState): Pick<Observed, 'certificates'> {
   return { certificates: { peer: bundle, client: bundle } };
 }
 
-/** Adds a hash comparison of all serving members, repeated for long enough. Every compaction shows whose data differs, but a new container has no hash of it. */
+/**
+ * Adds a hash comparison of all serving members, repeated for long enough. Every compaction shows whose data differs,
+ * but a new container has no hash of it.
+ */
 function withComparison(w: SimState, before: Observed): Observed {
   const withKeptHash = healthyVoters(w).filter((m) => answersOperator(m) && !m.uncompared);
   const differs = new Set(withKeptHash.map(contentOf)).size > 1;
@@ -153,7 +156,10 @@ function membersOf(w: SimState, isKnown: boolean): readonly ObservedMember[] {
     }));
 }
 
-/** Whether the operator sees anything of the member. A ticket counts only while nobody can say that its member was removed. */
+/**
+ * Whether the operator sees anything of the member. A ticket counts only while nobody can say that its member was
+ * removed.
+ */
 function hasFacts(m: SimMember, isKnown: boolean, isBorn: boolean): boolean {
   const hasTicket = m.ticket !== 'none' && !(isBorn && isKnown);
   return m.claim !== 'none' || m.pod !== 'none' || m.service || (isListed(m) && isKnown) || hasTicket;

@@ -10,7 +10,10 @@ export function memoizedPlanner(rules: readonly StagedRule[]): (o: Observed) => 
   return (o) => planWith(quick, o);
 }
 
-/** Caches a rule's verdict. `reads` returns all of its inputs that may differ, as objects that are identical where nothing differs. */
+/**
+ * Caches a rule's verdict. `reads` returns all of its inputs that may differ, as objects that are identical where
+ * nothing differs.
+ */
 function memoizeRule(rule: StagedRule, reads: (o: Observed) => readonly [object, object]): StagedRule {
   const known = new WeakMap<object, WeakMap<object, { readonly verdict: RuleVerdict | undefined }>>();
   return {

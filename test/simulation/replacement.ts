@@ -1,5 +1,5 @@
-// Simulates an in-place restore: an EtcdOperation replaces a cluster's data with a snapshot's. Its new member and the old members are detached from the
-// members of the cluster: no other rule may touch them.
+// Simulates an in-place restore: an EtcdOperation replaces a cluster's data with a snapshot's. Its new member and the
+// old members are detached from the members of the cluster: no other rule may touch them.
 import type { Step, StepKind } from '../../src/controllers/cluster/steps/step.ts';
 import type { StepCase, StepInvariants } from './invariants-versions.ts';
 import { restoresFromLaggingMember, readsLog, afterRecovery, recoveryInvariants } from './quorum-lost.ts';
@@ -192,7 +192,10 @@ export function replacementViolations({ replacement, size, paused }: SimState, i
   return Object.entries(faults).flatMap(([sentence, is]) => (is ? [sentence] : []));
 }
 
-/** Disturbances: the request is withdrawn, the new volume is lost, or its Pod never runs, or fails; or the node of an old member is lost. */
+/**
+ * Disturbances: the request is withdrawn, the new volume is lost, or its Pod never runs, or fails; or the node of an
+ * old member is lost.
+ */
 export function* replacementDisturbances(w: SimState): Generator<SimState> {
   const { replacement } = w;
   if (replacement === undefined) return;

@@ -1,4 +1,5 @@
-// The key by which the explorer recognizes a visited state. Two states that differ only in member names have the same key.
+// The key by which the explorer recognizes a visited state. Two states that differ only in member names have the same
+// key.
 import { quorumLossListsKey } from './quorum-lost.ts';
 import { minorNumberOf } from './versions.ts';
 import { foreignID, idOf, listedNames, type SimState, type SimMember } from './state.ts';
@@ -101,7 +102,10 @@ function tlsKey({ tls, claim, pod }: SimMember): string {
   return ofPod === '' && ofClaim === '' && !isListedSecure ? '' : ` ${ofClaim}, ${ofPod} ${isListedSecure}`;
 }
 
-/** Raft snapshots since the operator first saw the process; the absolute number is irrelevant. Matters only on the way to 3.6 and 3.7. */
+/**
+ * Raft snapshots since the operator first saw the process; the absolute number is irrelevant. Matters only on the way
+ * to 3.6 and 3.7.
+ */
 function raftSnapshotsKey({ asks, memory }: SimState, m: SimMember): string {
   if (minorNumberOf(asks) < 6) return '';
   const words = Object.entries(memory.snapshots).filter(([word]) => word.startsWith(`${idOf(m)} `));

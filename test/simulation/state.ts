@@ -1,5 +1,6 @@
-// The simulation state: a small cluster as it truly is. What the operator sees of it is in observation.ts, its steps in apply.ts, and what the cluster does
-// by itself in environment.ts. Every value is small, so that all states of a size can be explored.
+// The simulation state: a small cluster as it truly is. What the operator sees of it is in observation.ts, its steps in
+// apply.ts, and what the cluster does by itself in environment.ts. Every value is small, so that all states of a size
+// can be explored.
 import type { EtcdClusterStatus } from '../../src/crd/schema/etcdcluster.ts';
 import type { RemovalReason } from '../../src/controllers/cluster/observed/latch.ts';
 import { plainMember, withoutTLS, type ClusterTLS, type TLSOfMember } from './tls.ts';
@@ -139,11 +140,12 @@ export interface SimMember {
   /** The gate was closed before a restart or removal, and proxies have followed. */
   readonly stopping: boolean;
   /**
-   * A lasting fault: its Pod stays `pending`, etcd `crashes` at every start (`unfit`: because of the spec) or `differs` from the others and
-   * ends at the check at boot, it `hangs`, never catches up (`slow`), is reached by others but not by us (`unseen`) nor by its kubelet
-   * (`unheard`), by us but not by others (`apart`), by its kubelet only (`alone`), by the leader only (`loose`), takes the others for
-   * disconnected (`mistaken`), answers another membership list (`diverged`), or `waits` for its own announcement until time passes.
-   * It waits for ever if it is cut off (`waits apart`), or never catches up (`waits behind`).
+   * A lasting fault: its Pod stays `pending`, etcd `crashes` at every start (`unfit`: because of the spec) or `differs`
+   * from the others and ends at the check at boot, it `hangs`, never catches up (`slow`), is reached by others but not
+   * by us (`unseen`) nor by its kubelet (`unheard`), by us but not by others (`apart`), by its kubelet only (`alone`),
+   * by the leader only (`loose`), takes the others for disconnected (`mistaken`), answers another membership list
+   * (`diverged`), or `waits` for its own announcement until time passes. It waits for ever if it is cut off
+   * (`waits apart`), or never catches up (`waits behind`).
    * With the earlier spec, etcd is OOM-killed in a loop: seen between starts (`oom`) or during one (`thrashes`).
    */
   readonly fault: MemberFault;

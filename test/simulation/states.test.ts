@@ -1,5 +1,5 @@
-// Every small world with one thing the matter, walked to its end with the real plan: no step endangers quorum or an identity, and
-// every end is an honest one.
+// Every small world with one thing the matter, walked to its end with the real plan: no step endangers quorum or an
+// identity, and every end is an honest one.
 import { expect, test } from '@jest/globals';
 import { sampleOneIn } from '../support/sampling.ts';
 import { bootstrapStates, coldStartStates, noSpaceStates, restoreStates, runningStates } from './enumerate.ts';

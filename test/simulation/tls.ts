@@ -1,4 +1,5 @@
-// The simulated TLS state: each member has its own modes, and behaves as real etcd did in test/contract/etcd/etcd-tls.test.ts.
+// The simulated TLS state: each member has its own modes, and behaves as real etcd did in
+// test/contract/etcd/etcd-tls.test.ts.
 import { notedTLS, noTLS, trustHash, type PodTLS } from '../../src/controllers/cluster/desired/tls.ts';
 import { annotations } from '../../src/crd/labels.ts';
 import { clientModes, peerModes, type MemberTLS } from '../../src/etcd/tls-arguments.ts';
@@ -49,7 +50,10 @@ const fakeCA = (digest: string): CertificateFacts => ({
 const first = fakeCA('first');
 const second = fakeCA('second');
 
-/** `asked`: a person asks for another CA. `next` is trusted, `changed` issues certificates, and then the first one is forgotten. */
+/**
+ * `asked`: a person asks for another CA. `next` is trusted, `changed` issues certificates, and then the first one is
+ * forgotten.
+ */
 export const authorities = {
   none: { former: [] },
   first: { issuer: first, former: [] },

@@ -1,4 +1,5 @@
-// Initial states in the middle of a version change: every intermediate point of a minor upgrade, a downgrade, and one that was reverted.
+// Initial states in the middle of a version change: every intermediate point of a minor upgrade, a downgrade, and one
+// that was reverted.
 import {
   addedLearner,
   learnerConditions,
@@ -72,7 +73,10 @@ function* upgradeStages(hop: Hop, voters: VoterCounts): Generator<Stage> {
   yield { voter: () => all, others: all, odd: { clusterVersion: to } };
 }
 
-/** Stages before 3.7: no raft snapshot was written since leaving 3.5; or one was, and it is latched for no voter or for the first only. */
+/**
+ * Stages before 3.7: no raft snapshot was written since leaving 3.5; or one was, and it is latched for no voter or for
+ * the first only.
+ */
 function raftSnapshotStages(version: string): readonly MemberBaseline[] {
   const [none, unnoted] = [{ hasOldEntries: true }, {}].map((proof) => ({ ...versionFields(version), ...proof }));
   const noted = { ...unnoted, proof: minorOf(version) };
@@ -82,7 +86,10 @@ function raftSnapshotStages(version: string): readonly MemberBaseline[] {
   ]);
 }
 
-/** The stages of a downgrade that is enabled in etcd. A member back on 3.5 again writes what 3.7 can't read; that is latched beforehand. */
+/**
+ * The stages of a downgrade that is enabled in etcd. A member back on 3.5 again writes what 3.7 can't read; that is
+ * latched beforehand.
+ */
 function* downgradeStages(hop: Hop, voters: VoterCounts): Generator<Stage> {
   const from = minorOf(hop.from);
   const to = minorOf(hop.to);

@@ -1,4 +1,5 @@
-// Models how etcd treats versions, as far as the simulation needs it. test/contract/etcd/etcd-versions.contract.ts checks most of it with real processes.
+// Models how etcd treats versions, as far as the simulation needs it. test/contract/etcd/etcd-versions.contract.ts
+// checks most of it with real processes.
 import { minorNumber } from '../../src/etcd/upgrade-path.ts';
 import { hasQuorum, isListed, answersOperator, isUp, type SimState, type SimMember } from './state.ts';
 
@@ -25,7 +26,10 @@ export function startFailureReason(w: SimState, m: SimMember, version: string): 
   return is >= 7 && m.hasOldEntries ? 'on entries that etcd before 3.6 wrote' : undefined;
 }
 
-/** Whether a member reports an enabled downgrade. etcd before 3.6 does not; and under such a leader, the downgrade ends in a moment. */
+/**
+ * Whether a member reports an enabled downgrade. etcd before 3.6 does not; and under such a leader, the downgrade ends
+ * in a moment.
+ */
 export const isDowngradeVisible = (w: SimState): boolean =>
   w.downgrade !== undefined && w.members.some((m) => answersOperator(m) && minorNumberOf(m.image) >= 6);
 
@@ -46,7 +50,10 @@ export function afterPublish(w: SimState, version: string): SimState {
   return { ...w, members: w.members.map((m) => (isListed(m) && !m.hasOldEntries ? { ...m, hasOldEntries: true } : m)) };
 }
 
-/** The leader decides the cluster version once it hears from every member; then each member stores its data in that version. */
+/**
+ * The leader decides the cluster version once it hears from every member; then each member stores its data in that
+ * version.
+ */
 export function negotiateClusterVersion(w: SimState): SimState {
   if (w.leader === undefined || !hasQuorum(w)) return w;
   const stored = migrateStorageVersions(w);

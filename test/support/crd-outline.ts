@@ -1,4 +1,5 @@
-// Extracts the parts of a CRD that manifests and scripts rely on, without descriptions, and finds breaking changes in a later CRD.
+// Extracts the parts of a CRD that manifests and scripts rely on, without descriptions, and finds breaking changes in a
+// later CRD.
 import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import { unlessStored, type CELRule } from '../../src/crd/schema/schema.ts';
@@ -24,7 +25,10 @@ interface Version {
   readonly additionalPrinterColumns: readonly { readonly name: string }[];
 }
 
-/** Flattens the YAML text of a CRD into its names, versions, columns and fields, without descriptions, for compatibility checks. */
+/**
+ * Flattens the YAML text of a CRD into its names, versions, columns and fields, without descriptions, for compatibility
+ * checks.
+ */
 export function crdOutlineOf(text: string): CrdElement[] {
   const { versions, names, ...others }: { versions: Version[]; names: Keywords } = parse(text).spec;
   const parts = versions.flatMap(({ name, schema, additionalPrinterColumns: columns, ...rest }): CrdElement[] => [
@@ -50,7 +54,10 @@ function fieldsOf(path: string, schema: Schema): CrdElement[] {
   ];
 }
 
-/** Compares a released CRD with the current one: one line for each part that is gone, and for each keyword that is stricter or has another meaning. */
+/**
+ * Compares a released CRD with the current one: one line for each part that is gone, and for each keyword that is
+ * stricter or has another meaning.
+ */
 export function breakingChanges(released: readonly CrdElement[], today: readonly CrdElement[]): string[] {
   const parts = new Map(today);
   return released.flatMap(([place, before]) => {
@@ -64,7 +71,10 @@ export function breakingChanges(released: readonly CrdElement[], today: readonly
   });
 }
 
-/** Whether a CEL rule applies only if a field is set that the released CRD lacks. Such a rule accepts all existing objects. */
+/**
+ * Whether a CEL rule applies only if a field is set that the released CRD lacks. Such a rule accepts all existing
+ * objects.
+ */
 function isAboutNewField(released: readonly CrdElement[], place: string, rule: string): boolean {
   const guards = [...rule.matchAll(/!has\((?:self|oldSelf)([.\w]+)\) \|\| /gy)];
   return guards.some(([, field]) => !released.some(([known]) => known === `${place}${field}`));
@@ -98,7 +108,10 @@ const withoutHint = (pattern: unknown): unknown =>
 
 const [storedPasses = ''] = unlessStored({ rule: 'RULE', message: '' }).rule.split('RULE');
 
-/** For each CRD keyword that can change, the check that a change is backward compatible. Any other keyword must stay as it is. */
+/**
+ * For each CRD keyword that can change, the check that a change is backward compatible. Any other keyword must stay as
+ * it is.
+ */
 const compatibleChanges: Readonly<Record<string, CompatibilityCheck>> = {
   shortNames: keepsAllItems,
   categories: keepsAllItems,

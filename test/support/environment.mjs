@@ -1,5 +1,6 @@
-// Jest's own environment for Node, but with plain globals: there, each look-up of `Object` or `Map` by a test goes through an interceptor and
-// a proxy, a third of the time of the long tests. Jest's fake timers stay with the others; nothing here uses them.
+// Jest's own environment for Node, but with plain globals: there, each look-up of `Object` or `Map` by a test goes
+// through an interceptor and a proxy, a third of the time of the long tests. Jest's fake timers stay with the others;
+// nothing here uses them.
 import { constants, createContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 

@@ -1,4 +1,5 @@
-// Golden files: they hold the expected output of a test. `npm run check -- --write` regenerates them, and their diff is the review.
+// Golden files: they hold the expected output of a test. `npm run check -- --write` regenerates them, and their diff is
+// the review.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from '@jest/globals';
 

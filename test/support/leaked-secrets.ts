@@ -12,7 +12,10 @@ export const findLeakedSecrets = (text: string, found: readonly Secret[]): reado
 /** Whether a Secret field holds public data: a certificate, CA or revocation list. */
 const isPublic = (field: string): boolean => /\.cr[tl]$/.test(field);
 
-/** The strings that would reveal a Secret value: its base64 and its plain text, line by line, because JSON escapes line breaks. */
+/**
+ * The strings that would reveal a Secret value: its base64 and its plain text, line by line, because JSON escapes line
+ * breaks.
+ */
 function formsOf(value: string): readonly string[] {
   const lines = Buffer.from(value, 'base64').toString().split('\n');
   // A private key also has the public key, which everybody finds in the certificate. Its second line is always private.

@@ -1,5 +1,6 @@
-// Whether NetworkPolicies admit a TCP connection to a Pod, as the API reference of networking.k8s.io/v1 defines it. Pure.
-// It shares no code with the operator. It does not know nodes: Kubernetes always admits connections from the node of a Pod.
+// Whether NetworkPolicies admit a TCP connection to a Pod, as the API reference of networking.k8s.io/v1 defines it.
+// Pure. It shares no code with the operator. It does not know nodes: Kubernetes always admits connections from the node
+// of a Pod.
 import { BlockList, isIPv6 } from 'node:net';
 import type { V1IPBlock, V1LabelSelector, V1NetworkPolicyPeer, V1NetworkPolicyPort } from '@kubernetes/client-node';
 import type { KubeObject, NetworkPolicy, Raw } from '../../src/kube/objects.ts';
@@ -35,14 +36,19 @@ export const isolatingPolicies = (
       selects(policy.spec?.podSelector ?? {}, metadata?.labels),
   );
 
-/** Whether the NetworkPolicies admit a connection. A Pod without a policy admits everything; otherwise one rule of any policy is enough. */
+/**
+ * Whether the NetworkPolicies admit a connection. A Pod without a policy admits everything; otherwise one rule of any
+ * policy is enough.
+ */
 export function admits(policies: readonly NetworkPolicy[], connection: Connection): boolean {
   const found = isolatingPolicies(policies, connection.to);
   const rules = found.flatMap(({ spec }): readonly IngressRule[] => spec?.ingress ?? []);
   return found.length === 0 || rules.some((rule) => ruleAdmits(rule, connection));
 }
 
-/** Whether one ingress rule of a NetworkPolicy admits a connection. An empty list of ports or peers matches everything. */
+/**
+ * Whether one ingress rule of a NetworkPolicy admits a connection. An empty list of ports or peers matches everything.
+ */
 const ruleAdmits = ({ from = [], ports = [] }: IngressRule, connection: Connection): boolean =>
   (ports.length === 0 || ports.some((port) => hasPort(port, connection.port))) &&
   (from.length === 0 || from.some((peer) => isPeer(peer, connection)));

@@ -23,7 +23,10 @@ interface PointInTime {
   readonly contents: Readonly<Record<'keys' | 'leases' | 'users' | 'roles', readonly unknown[]>>;
 }
 
-/** What restores of a continuous backup fixture must give at its middle and newest point. The void marker of `voided` excludes all writes after `middle`. */
+/**
+ * What restores of a continuous backup fixture must give at its middle and newest point. The void marker of `voided`
+ * excludes all writes after `middle`.
+ */
 interface RecordedHistory {
   readonly clusterID: string;
   readonly middle: PointInTime;

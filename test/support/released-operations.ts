@@ -17,14 +17,19 @@ interface RecordedCall {
 const withBigints = (_: string, value: { bigint?: string } | null): unknown =>
   value?.bigint === undefined ? value : BigInt(value.bigint);
 
-/** A copy of the test environment in which an earlier release of the operator stopped in the middle of an EtcdOperation. */
+/**
+ * A copy of the test environment in which an earlier release of the operator stopped in the middle of an EtcdOperation.
+ */
 export interface InterruptedOperation {
   readonly env: TestEnv;
   /** The last call of the old operator, in words. */
   readonly after: string;
 }
 
-/** Replays an EtcdOperation that an earlier release recorded. Returns a copy of the test environment after each call, from the operation's creation on. */
+/**
+ * Replays an EtcdOperation that an earlier release recorded. Returns a copy of the test environment after each call,
+ * from the operation's creation on.
+ */
 export async function interruptedOperations(name: string, release: Release): Promise<readonly InterruptedOperation[]> {
   const env = new TestEnv();
   env.kubelet.nodes = 4;

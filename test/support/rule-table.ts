@@ -1,5 +1,5 @@
-// Table-driven tests for one rule. Each case has a title, an observation, and the reason and steps of the verdict. Cases do not check wording: the golden
-// files in test/fixtures do.
+// Table-driven tests for one rule. Each case has a title, an observation, and the reason and steps of the verdict.
+// Cases do not check wording: the golden files in test/fixtures do.
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Rule } from '../../src/controllers/cluster/gates/rule.ts';
@@ -18,7 +18,10 @@ interface VerdictSummary {
   readonly holds?: readonly string[];
 }
 
-/** Expected values in a rule's verdict that no rewording changes: member names, commands and wait time. Each is checked only where a case has it. */
+/**
+ * Expected values in a rule's verdict that no rewording changes: member names, commands and wait time. Each is checked
+ * only where a case has it.
+ */
 interface VerdictValues {
   /** All members that the words name. */
   readonly names?: readonly string[];

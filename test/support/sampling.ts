@@ -1,5 +1,5 @@
-// Samples the cases of slow tests, deterministically. WORLDS=few runs few of them, as `npm run check` and `npm test` do. WORLDS=many runs a large selection,
-// as Jest does without the variable. WORLDS=all runs all.
+// Samples the cases of slow tests, deterministically. WORLDS=few runs few of them, as `npm run check` and `npm test`
+// do. WORLDS=many runs a large selection, as Jest does without the variable. WORLDS=all runs all.
 
 /** How many cases the slow tests run, from the environment variable WORLDS: `few`, `many` or `all`. */
 const sampleMode = process.env['WORLDS'];
@@ -22,7 +22,10 @@ export function* sampleOf<T>(items: Iterable<T>): Generator<T> {
   }
 }
 
-/** A seeded generator of numbers in [0, 1) (mulberry32), for simulations and for sampling. Properties use fast-check, which shrinks failures. */
+/**
+ * A seeded generator of numbers in [0, 1) (mulberry32), for simulations and for sampling. Properties use fast-check,
+ * which shrinks failures.
+ */
 export function seededRandom(seed: number): () => number {
   let state = seed;
   return () => {

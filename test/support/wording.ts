@@ -3,10 +3,16 @@
 /** The status cuts texts off at this length. */
 const maxMessageLength = 200;
 
-/** Matches developer terms from docs/architecture.md that status messages must not use. After a hyphen, such a word is part of an object's name. */
+/**
+ * Matches developer terms from docs/architecture.md that status messages must not use. After a hyphen, such a word is
+ * part of an object's name.
+ */
 const internalTerms = /(?<!-)\b(claims?|successors?|newcomers?|tickets?|voided|latch(es|ed)?)\b/i;
 
-/** Checks a status text for length and internal terms, and returns a line for each fault. A command counts as one word: the field `action` has more room. */
+/**
+ * Checks a status text for length and internal terms, and returns a line for each fault. A command counts as one word:
+ * the field `action` has more room.
+ */
 export function lintText(text: string): readonly string[] {
   const prose = text.replaceAll(/`[^`]+`/g, 'COMMAND');
   const [word] = internalTerms.exec(prose) ?? [];

@@ -1,4 +1,5 @@
-// Checks that operator replicas worked in a namespace one after the other. The writes of two concurrent ones would interleave.
+// Checks that operator replicas worked in a namespace one after the other. The writes of two concurrent ones would
+// interleave.
 
 /** Collapses consecutive equal names into one. */
 const withoutRepeats = (names: readonly string[]): readonly string[] =>

@@ -6,7 +6,10 @@ import { parse } from 'yaml';
 
 const listed: Readonly<Record<string, unknown>> = parse(readFileSync('test/safety-rules.yaml', 'utf8'));
 
-/** Whether the file, or a contract suite that it imports, defines a test with an assertion. A table of a rule asserts for its cases. */
+/**
+ * Whether the file, or a contract suite that it imports, defines a test with an assertion. A table of a rule asserts
+ * for its cases.
+ */
 function hasAssertions(file: string): boolean {
   const code = existsSync(file) ? readFileSync(file, 'utf8').replaceAll(/^\s*(\/\/|\/?\*).*$/gm, '') : '';
   const suites = [...code.matchAll(/ from '(\.[^']+\.contract\.ts)'/g)].map(([, path = '']) =>

@@ -1,5 +1,6 @@
-// Which folder imports which, and which of them are pure: one table. The linter looks at one file and one name at a time; this test follows
-// every import, and looks for the words that let the clock, the network or chance in by another way.
+// Which folder imports which, and which of them are pure: one table. The linter looks at one file and one name at a
+// time; this test follows every import, and looks for the words that let the clock, the network or chance in by another
+// way.
 import { readdirSync, readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { dirname, join, normalize, relative } from 'node:path';
@@ -104,7 +105,10 @@ describe('a file imports from its own folder and from those below', () => {
   });
 });
 
-/** The import cycles of a graph of modules, each as a chain of paths. A depth-first search: an edge into the current chain closes a cycle. */
+/**
+ * The import cycles of a graph of modules, each as a chain of paths. A depth-first search: an edge into the current
+ * chain closes a cycle.
+ */
 function findCycles(graph: ReadonlyMap<string, readonly string[]>): readonly string[] {
   const finished = new Set<string>();
   const visit = (path: string, chain: readonly string[]): readonly string[] => {

@@ -8,7 +8,10 @@ import { taskVariable, type AgentAnswer, type AgentTask } from '../../src/agent/
 import { pidOf } from '../../test/support/environments/freeze.ts';
 import { operatorSettings } from '../build/operator-image.ts';
 
-/** Where a benchmark runs an agent outside of a Pod: the folder of the bundle, the root of its mounts, and its loopback address. */
+/**
+ * Where a benchmark runs an agent outside of a Pod: the folder of the bundle, the root of its mounts, and its loopback
+ * address.
+ */
 export interface AgentEnvironment {
   /** Has the bundle. */
   readonly app: string;
@@ -18,7 +21,9 @@ export interface AgentEnvironment {
   readonly host?: string;
 }
 
-/** Spawns the bundled agent on a task, with the Node.js settings of the operator's image, and tracks its peak memory. */
+/**
+ * Spawns the bundled agent on a task, with the Node.js settings of the operator's image, and tracks its peak memory.
+ */
 export function startAgent({ app, root, host }: AgentEnvironment, task: AgentTask) {
   const [, ...flags] = operatorSettings.entrypoint.slice(0, -1);
   const args = [...flags, join(app, 'agent.js'), join(root, 'answer'), root, ...(host === undefined ? [] : [host])];
@@ -28,7 +33,9 @@ export function startAgent({ app, root, host }: AgentEnvironment, task: AgentTas
   return { child, pid: pidOf(child), ended, peakMB: peakMemoryMB(pidOf(child)) };
 }
 
-/** Runs an agent to its end, and resolves to its duration, CPU time and peak memory. Throws unless the task succeeds. */
+/**
+ * Runs an agent to its end, and resolves to its duration, CPU time and peak memory. Throws unless the task succeeds.
+ */
 export async function runAgent(
   place: AgentEnvironment,
   task: AgentTask,
@@ -64,7 +71,10 @@ export async function peakMemoryMB(pid: number): Promise<number> {
   }
 }
 
-/** Reads the CPU seconds of all threads of a process, or of its ended children, from /proc. Linux counts in hundredths of a second. */
+/**
+ * Reads the CPU seconds of all threads of a process, or of its ended children, from /proc. Linux counts in hundredths
+ * of a second.
+ */
 export async function cpuSeconds(pid: number, of: 'itself' | 'ended children' = 'itself'): Promise<number> {
   const fields = (await readFile(`/proc/${pid}/stat`, 'utf8')).replace(/^.*\) /s, '').split(' ');
   const [user, system] = fields.slice(of === 'itself' ? 11 : 13);

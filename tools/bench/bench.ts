@@ -29,13 +29,19 @@ import { measureUsers } from './users.ts';
 /** The path of docs/benchmarks.md, into which a full run writes its figures. */
 const pageFile = join(checkout, 'docs/benchmarks.md');
 
-/** The fewest runs for which docs/benchmarks.md is rewritten. With fewer, figures are only printed: a quick try must not replace better ones. */
+/**
+ * The fewest runs for which docs/benchmarks.md is rewritten. With fewer, figures are only printed: a quick try must not
+ * replace better ones.
+ */
 const minRunsToWritePage = 3;
 
 /** A function that prints one line of a benchmark's progress or results. */
 type Report = (line: string) => void;
 
-/** Runs the chosen benchmarks. If one fails, the others run, the page stays as it is, and the function throws at the end. */
+/**
+ * Runs the chosen benchmarks. If one fails, the others run, the page stays as it is, and the function throws at the
+ * end.
+ */
 export async function runBenchmarks(options: BenchOptions, report: Report): Promise<void> {
   const { names, gone, runs } = options;
   for (const sentence of gone) report(sentence);
@@ -137,7 +143,10 @@ export async function measureEach<T extends string>(
 /** A function that resolves to the benchmarks' local Kubernetes cluster, and starts it on first use. */
 type GetEnv = () => Promise<LocalEnv>;
 
-/** Provides one local Kubernetes cluster for all benchmarks that need one: started on first use, and stopped on disposal. */
+/**
+ * Provides one local Kubernetes cluster for all benchmarks that need one: started on first use, and stopped on
+ * disposal.
+ */
 function lazyLocalEnv(report: Report): { get: GetEnv } & AsyncDisposable {
   let started: ReturnType<typeof startLocalEnv> | undefined;
   return {

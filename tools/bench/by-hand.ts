@@ -1,4 +1,5 @@
-// The baseline: the quickest script that does the same as the operator. The script knows at once what happened, and waits only for etcd.
+// The baseline: the quickest script that does the same as the operator. The script knows at once what happened, and
+// waits only for etcd.
 import { randomUUID } from 'node:crypto';
 import type { Api } from '../../test/support/e2e/api.ts';
 import { disruptionBudgetKind, claimKind, configMapKind, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
@@ -17,7 +18,10 @@ import {
 } from './manifests.ts';
 import type { ProbeAction } from './probing.ts';
 
-/** What the benchmark's baseline script works with in place of the operator: API client, namespace, and the member Pods before the change. */
+/**
+ * What the benchmark's baseline script works with in place of the operator: API client, namespace, and the member Pods
+ * before the change.
+ */
 interface ScriptContext {
   readonly api: Api;
   readonly namespace: string;
@@ -25,7 +29,10 @@ interface ScriptContext {
   readonly before: readonly MemberPod[];
 }
 
-/** Performs a benchmark action by script, without the operator, as the baseline. Resolves when nothing is left to do. `chosen`: the affected members. */
+/**
+ * Performs a benchmark action by script, without the operator, as the baseline. Resolves when nothing is left to do.
+ * `chosen`: the affected members.
+ */
 export async function runByHand(script: ScriptContext, act: ProbeAction, chosen: readonly string[]): Promise<void> {
   const { api, namespace, before } = script;
   const names = await leaderLast(before);

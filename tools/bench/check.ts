@@ -8,7 +8,10 @@ import { clusterName } from './manifests.ts';
 import type { Measurement } from './page.ts';
 import { inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 
-/** The benchmark `check`: runs CheckPerformance operations on three members, for the p99 latency and the write gap when the leader is stopped or killed. */
+/**
+ * The benchmark `check`: runs CheckPerformance operations on three members, for the p99 latency and the write gap when
+ * the leader is stopped or killed.
+ */
 export function measureCheck(env: LocalEnv, runs: number, report: (line: string) => void): Promise<Measurement[]> {
   return inNamespace(env, 'bench-check', report, async (scenarioRun) => {
     await applyCluster(scenarioRun, clusterName, { size: 3, tls: requireTLS });
@@ -31,7 +34,10 @@ export function measureCheck(env: LocalEnv, runs: number, report: (line: string)
 /** Parses a duration such as `12ms` or `1.5s` into milliseconds. */
 const parseMilliseconds = (span = ''): number => Number.parseFloat(span) * (span.endsWith('ms') ? 1 : 1000);
 
-/** Runs a 30 s EtcdOperation of type CheckPerformance with these faults, and resolves to its figures. Throws unless it succeeds. */
+/**
+ * Runs a 30 s EtcdOperation of type CheckPerformance with these faults, and resolves to its figures. Throws unless it
+ * succeeds.
+ */
 async function runCheckOperation(run: LocalTrial, faults: readonly Fault[]): Promise<CheckStatus> {
   await waitUntilSettled(run, clusterName);
   const at = { namespace: run.namespace, name: `check-${String(Date.now())}` };

@@ -54,7 +54,10 @@ interface CompareOptions {
   readonly report: (line: string) => void;
 }
 
-/** Runs a benchmark several times, by a script and by the operator in turn, and resolves to the table rows that compare them. */
+/**
+ * Runs a benchmark several times, by a script and by the operator in turn, and resolves to the table rows that compare
+ * them.
+ */
 export async function compare(
   env: LocalEnv,
   { name, times, report }: CompareOptions,

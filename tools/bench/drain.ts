@@ -30,7 +30,10 @@ export async function drainNodes(run: ComparedTrial, note: RecordMeasured): Prom
   if (run.by === 'operator') await drainAll('the same with the Pods of the operator', (node) => drain(run, node));
 }
 
-/** Drains a node and recreates its member Pods, as a person must without the operator. Such a Pod waits until its node is uncordoned. */
+/**
+ * Drains a node and recreates its member Pods, as a person must without the operator. Such a Pod waits until its node
+ * is uncordoned.
+ */
 async function drainByHand(run: ComparedTrial, node: string): Promise<void> {
   const { api, namespace } = run;
   const found = await memberPods(run, clusterName);

@@ -1,5 +1,6 @@
-// The benchmark `fleet`: the operator creates hundreds of clusters, repairs others meanwhile, idles, and loses a replica. The clusters are real to Kubernetes
-// and to the operator. One process inside the local cluster simulates their nodes and members, and measures.
+// The benchmark `fleet`: the operator creates hundreds of clusters, repairs others meanwhile, idles, and loses a
+// replica. The clusters are real to Kubernetes and to the operator. One process inside the local cluster simulates
+// their nodes and members, and measures.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';

@@ -17,7 +17,9 @@ export interface ListedMember {
   readonly peerURLs: readonly string[];
 }
 
-/** Posts a request to a member's JSON gateway, and resolves to the response text. Throws on an HTTP error or a timeout. */
+/**
+ * Posts a request to a member's JSON gateway, and resolves to the response text. Throws on an HTTP error or a timeout.
+ */
 export async function callGateway(address: string, method: string, body: object = {}): Promise<string> {
   const signal = AbortSignal.timeout(requestTimeoutMs);
   const answer = await fetch(`http://${address}:2379/v3/${method}`, {

@@ -10,7 +10,10 @@ export interface WriteLoad {
   readonly write: (count: number) => readonly [string, string];
 }
 
-/** What the benchmarks of continuous backup share: the agent's folders, the write load, the store, and the encryption recipients. */
+/**
+ * What the benchmarks of continuous backup share: the agent's folders, the write load, the store, and the encryption
+ * recipients.
+ */
 export interface HistoryBenchContext extends AgentEnvironment {
   readonly load: WriteLoad;
   readonly destination: Destination;

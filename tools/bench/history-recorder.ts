@@ -1,4 +1,5 @@
-// Three members under writes, without a recorder and with one. Then all are killed, just before the next segment, and real etcd replays the store.
+// Three members under writes, without a recorder and with one. Then all are killed, just before the next segment, and
+// real etcd replays the store.
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,7 +14,10 @@ import { Recording } from '../../test/support/environments/recording.ts';
 import { cpuSeconds, startAgent } from './agent.ts';
 import type { WriteLoad, HistoryBenchContext } from './history-context.ts';
 
-/** One run's results for the recorder of a continuous backup: its CPU and memory, the members' extra CPU, and the span of lost writes. */
+/**
+ * One run's results for the recorder of a continuous backup: its CPU and memory, the members' extra CPU, and the span
+ * of lost writes.
+ */
 export interface RecorderFigures {
   readonly cpuPercent: number;
   readonly peakMB: number;
@@ -32,7 +36,10 @@ const warmUpMs = 20_000;
 /** For how long CPU is measured with a recorder, and in total without one. */
 const measuredMs = 60_000;
 
-/** Measures what a continuous backup's recorder costs beside three members under writes, and which writes are lost when all are killed. */
+/**
+ * Measures what a continuous backup's recorder costs beside three members under writes, and which writes are lost when
+ * all are killed.
+ */
 export async function measureRecorder(around: HistoryBenchContext): Promise<RecorderFigures> {
   await using recording = await Recording.open('3.6');
   const { env } = recording;
@@ -69,8 +76,8 @@ export async function measureRecorder(around: HistoryBenchContext): Promise<Reco
 
 /**
  * The CPU that each member needs in addition with a recorder, corrected for the machine's speed.
- * The speed of a shared machine changes by a fifth within a minute, which is more than a recorder costs. The member whose need has grown least
- * shows that change: a recorder asks only one member, and that one asks the leader.
+ * The speed of a shared machine changes by a fifth within a minute, which is more than a recorder costs. The member
+ * whose need has grown least shows that change: a recorder asks only one member, and that one asks the leader.
  */
 function extraCpuPercents(alone: readonly number[], beside: readonly number[]): readonly number[] {
   const slowness = Math.min(...beside.map((percent, at) => percent / (alone[at] ?? 0)));
@@ -125,7 +132,10 @@ async function memberCpuSeconds({ host }: MemberSite): Promise<number> {
   return metricValue(page, 'process_cpu_seconds_total') ?? Number.NaN;
 }
 
-/** Waits until just before the next segment, the worst time for a loss. If that segment comes early, it waits for the one after it. */
+/**
+ * Waits until just before the next segment, the worst time for a loss. If that segment comes early, it waits for the
+ * one after it.
+ */
 async function beforeNextSegment({ store, catalog }: Recording): Promise<void> {
   const count = async () => (await store.list(catalog.folder)).length;
   for (let seen = -1; seen !== (await count()); await sleep(intervalMs - 100)) {

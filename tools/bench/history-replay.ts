@@ -23,7 +23,10 @@ interface RestoreFigures {
   readonly etcdCpuSeconds: number;
 }
 
-/** Resolves, for each run, to what a restore with one hour of continuous backup costs more than one of its snapshot alone. */
+/**
+ * Resolves, for each run, to what a restore with one hour of continuous backup costs more than one of its snapshot
+ * alone.
+ */
 export async function measureReplay(around: HistoryBenchContext, runs: number): Promise<readonly RestoreFigures[]> {
   const env = await realEtcd('3.6');
   try {

@@ -1,4 +1,5 @@
-// The benchmark `history`: what a recorder costs, what it loses, and how long a restore replays. With a real server of S3, and encryption.
+// The benchmark `history`: what a recorder costs, what it loses, and how long a restore replays. With a real server of
+// S3, and encryption.
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,13 +16,19 @@ import { measureRecorder, type RecorderFigures } from './history-recorder.ts';
 import { measureReplay } from './history-replay.ts';
 import type { Measurement } from './page.ts';
 
-/** The write load of the benchmark `history`, like the Leases of Kubernetes: 200 values a second of 330 bytes, of which most are the same each time. */
+/**
+ * The write load of the benchmark `history`, like the Leases of Kubernetes: 200 values a second of 330 bytes, of which
+ * most are the same each time.
+ */
 const load: WriteLoad = {
   perSecond: 200,
   write: (count) => [`/registry/leases/${count % 5_000}`, randomBytes(32).toString('hex').padEnd(330, 'x')],
 };
 
-/** The benchmark `history`: what the recorder of a continuous backup costs, what it loses, and how long a restore replays. */
+/**
+ * The benchmark `history`: what the recorder of a continuous backup costs, what it loses, and how long a restore
+ * replays.
+ */
 export async function measureHistory(runs: number, report: (line: string) => void): Promise<readonly Measurement[]> {
   const app = await mkdtemp(join(tmpdir(), 'bench-history-'));
   try {
@@ -55,7 +62,10 @@ export async function measureHistory(runs: number, report: (line: string) => voi
   }
 }
 
-/** Runs a measurement of continuous backup with a new S3 server and a new encryption key, and stops the server afterwards. */
+/**
+ * Runs a measurement of continuous backup with a new S3 server and a new encryption key, and stops the server
+ * afterwards.
+ */
 async function withEmptyStore<T>(app: string, measure: (around: HistoryBenchContext) => Promise<T>): Promise<T> {
   const s3 = await startS3TestEnv({}, 'direct');
   const root = await mkdtemp(join(app, 'root-'));

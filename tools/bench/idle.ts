@@ -8,7 +8,10 @@ import type { TestEnv } from '../../test/support/e2e/scenario.ts';
 import { clusterName } from './manifests.ts';
 import { inNamespace, type LocalEnv } from './trial.ts';
 
-/** The wait before idle costs are measured, so that the activity after the cluster's creation has ended and the garbage is collected. */
+/**
+ * The wait before idle costs are measured, so that the activity after the cluster's creation has ended and the garbage
+ * is collected.
+ */
 const settleMs = 60_000;
 
 /** How often memory is sampled in a minute: one sample may be just before or just after a garbage collection. */
@@ -85,7 +88,10 @@ async function scrapeReplicas({ api }: TestEnv): Promise<MetricsByReplica> {
   return new Map(await Promise.all(pages));
 }
 
-/** Computes each replica's costs from a series of scrapes. Throws if one was absent or restarted: its counters mean nothing then. */
+/**
+ * Computes each replica's costs from a series of scrapes. Throws if one was absent or restarted: its counters mean
+ * nothing then.
+ */
 export function allReplicaCosts(seen: readonly MetricsByReplica[], inMinutes: number): ReplicaCosts[] {
   const names = [...(seen[0]?.keys() ?? [])].sort();
   for (const pages of seen) {
@@ -106,7 +112,10 @@ const requestsMetric = 'etcd_operator_kube_request_duration_seconds_count';
 /** The name of the metric with the start time of a process, which reveals a restart. */
 const startTimeMetric = 'process_start_time_seconds';
 
-/** Computes one operator replica's memory, CPU and request rate from a series of its metrics pages. Throws if it restarted. */
+/**
+ * Computes one operator replica's memory, CPU and request rate from a series of its metrics pages. Throws if it
+ * restarted.
+ */
 function replicaCostsOf(pages: readonly string[], inMinutes: number): ReplicaCosts {
   const before = pages[0] ?? '';
   const after = pages.at(-1) ?? '';

@@ -1,4 +1,5 @@
-// The benchmark `large`: what mass deletes, large values, many leases and frequent compactions cost the agents. As processes, without Kubernetes.
+// The benchmark `large`: what mass deletes, large values, many leases and frequent compactions cost the agents. As
+// processes, without Kubernetes.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-// The benchmark `lifecycle`: a large database is migrated, restored, grown, upgraded and defragmented, in Pods with TLS and default limits.
+// The benchmark `lifecycle`: a large database is migrated, restored, grown, upgraded and defragmented, in Pods with TLS
+// and default limits.
 import { statfs } from 'node:fs/promises';
 import { createBackupClaim } from '../../test/support/e2e/snapshots.ts';
 import { cacheFolder } from '../build/catalog.mjs';
@@ -12,7 +13,10 @@ import { createCertificate } from './lifecycle/tls.ts';
 import { lifecycleSteps, type BenchOptions, type LifecycleStep } from './options.ts';
 import { inNamespace, type LocalEnv } from './trial.ts';
 
-/** Each step of the benchmark `lifecycle`: its function, and its disk need as `copies` of the database, with logs, snapshots and temporary files. */
+/**
+ * Each step of the benchmark `lifecycle`: its function, and its disk need as `copies` of the database, with logs,
+ * snapshots and temporary files.
+ */
 const steps: Record<LifecycleStep, { readonly run: (run: LifecycleRun) => Promise<void>; readonly copies: number }> = {
   migrate: { run: migrate, copies: 5 },
   restore: { run: restore, copies: 5 },
@@ -28,8 +32,8 @@ const steps: Record<LifecycleStep, { readonly run: (run: LifecycleRun) => Promis
 const localClusterGigabytes = 3;
 
 /**
- * The benchmark `lifecycle`: migrates, restores, grows, upgrades and defragments a large database, and prints the figures of each step when it ends.
- * Throws if data is lost, a step stalls, or a process runs out of memory.
+ * The benchmark `lifecycle`: migrates, restores, grows, upgrades and defragments a large database, and prints the
+ * figures of each step when it ends. Throws if data is lost, a step stalls, or a process runs out of memory.
  */
 export async function measureLifecycle(
   getEnv: () => Promise<LocalEnv>,

@@ -21,7 +21,10 @@ export const peerURL = (member: MemberName): string => `http://${host(member)}:2
 /** The URL of the benchmark cluster's client Service in this namespace. */
 export const clientURL = (namespace: string): string => `http://${host({ namespace, name: 'etcd-client' })}:2379`;
 
-/** The baseline cluster's labels: those that the operator sets, so that the same tools find the Pods. Without an EtcdCluster the operator leaves them alone. */
+/**
+ * The baseline cluster's labels: those that the operator sets, so that the same tools find the Pods. Without an
+ * EtcdCluster the operator leaves them alone.
+ */
 const clusterLabels = { [labels.name]: 'etcd', [labels.cluster]: clusterName };
 /** The labels of one member's Pod in the baseline cluster. */
 const memberLabels = (member: string) => ({ ...clusterLabels, [labels.member]: member });
@@ -57,7 +60,10 @@ export const memberClaim = (member: MemberName): Claim => ({
   spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
 });
 
-/** How a member Pod of the baseline cluster starts etcd: initial cluster state and members, extra arguments, and a snapshot to restore. */
+/**
+ * How a member Pod of the baseline cluster starts etcd: initial cluster state and members, extra arguments, and a
+ * snapshot to restore.
+ */
 export interface ManualPodOptions {
   /** With data on its volume, etcd ignores the state and the names of all members. */
   readonly state: 'new' | 'existing';
@@ -124,10 +130,15 @@ export function memberPod(member: MemberName, { state, members, args = [], waits
 /** The path of the decompressed snapshot in a restoring Pod of the baseline cluster. */
 const snapshotPath = '/var/lib/etcd/snapshot.db';
 
-/** A Node.js one-liner that decompresses a snapshot as `zstd -d` does. No image of the local cluster has that program. */
+/**
+ * A Node.js one-liner that decompresses a snapshot as `zstd -d` does. No image of the local cluster has that program.
+ */
 const decompressScript = `fs.createReadStream(process.argv[1], { highWaterMark: 2 ** 20 }).pipe(zlib.createZstdDecompress({ chunkSize: 2 ** 20 })).pipe(fs.createWriteStream('${snapshotPath}'))`;
 
-/** Adds init containers to a Pod that fetch the snapshot and run `etcdutl snapshot restore`. Without a snapshot, the Pod stays as it is. */
+/**
+ * Adds init containers to a Pod that fetch the snapshot and run `etcdutl snapshot restore`. Without a snapshot, the Pod
+ * stays as it is.
+ */
 export function withRestore(pod: Pod, snapshot: SnapshotFile | undefined): Pod {
   const { containers: [etcd] = [], volumes = [] } = { ...pod.spec };
   if (snapshot === undefined || etcd === undefined) return pod;

@@ -4,8 +4,8 @@ import { rowNames } from '../../test/support/degraded/rows.ts';
 import { goneBenchmarks } from './gone.mjs';
 
 /**
- * The benchmarks that run when none is named, in run order. An agent is measured before the local cluster starts, an idle operator is young, and the
- * fleet leaves its clusters behind.
+ * The benchmarks that run when none is named, in run order. An agent is measured before the local cluster starts, an
+ * idle operator is young, and the fleet leaves its clusters behind.
  */
 export const defaultBenchmarks = [
   'snapshot',
@@ -131,7 +131,10 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
 /** The command line options of the benchmarks that take a positive integer. */
 const numericOptions = ['runs', 'minutes', 'clusters', 'replicas', 'rollouts', 'idle'] as const;
 
-/** Parses an option's value as a positive integer. Returns one `[option, number]` entry, or none if the option is absent. */
+/**
+ * Parses an option's value as a positive integer. Returns one `[option, number]` entry, or none if the option is
+ * absent.
+ */
 function parseCountOption(option: string, word: string | undefined): [string, number][] {
   if (word === undefined) return [];
   if (!/^[1-9]\d*$/.test(word)) throw new Error(`--${option} needs a number from 1, not "${word}"`);

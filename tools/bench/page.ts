@@ -38,7 +38,9 @@ export function replaceFigures(page: string, figures: string): string {
   return page.replace(section, () => `\n${figures}\n\n`);
 }
 
-/** Formats benchmark results as Markdown tables: timings against the baseline, resource costs, and figures with targets. */
+/**
+ * Formats benchmark results as Markdown tables: timings against the baseline, resource costs, and figures with targets.
+ */
 export function formatTables(all: readonly Figures[]): string {
   const times = table(
     ['', 'runs', 'operator, s', 'by hand, s', 'ratio', 'gap, ms', 'gap by hand, ms', 'failed writes', 'failed by hand'],

@@ -1,5 +1,5 @@
-// Runs inside the local cluster, where Pods can be dialled. The probe does one thing to an etcd cluster, and prints how long that took.
-// It asks every member of etcd itself, and never looks at the status of the operator.
+// Runs inside the local cluster, where Pods can be dialled. The probe does one thing to an etcd cluster, and prints how
+// long that took. It asks every member of etcd itself, and never looks at the status of the operator.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openApi, type Api } from '../../test/support/e2e/api.ts';
 import { etcdClusters, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
@@ -18,7 +18,10 @@ const notYetError = new Error('not yet');
 await using api = await openApi('kubectl', process.env['KUBECONFIG'] ?? '');
 console.log(JSON.stringify(await probe(api)));
 
-/** Performs the task's action on the etcd cluster, and times how long until every voter serves. Then waits until all Pods are Ready. */
+/**
+ * Performs the task's action on the etcd cluster, and times how long until every voter serves. Then waits until all
+ * Pods are Ready.
+ */
 async function probe(api: Api): Promise<ProbeResult> {
   const before = await membersOf(api);
   const voters = 'size' in act ? act.size : before.length;
@@ -44,7 +47,9 @@ async function probe(api: Api): Promise<ProbeResult> {
   return { from, ms, firstWriteMs: await firstWriteMs, voters: await changes };
 }
 
-/** Lists the voters every 50 ms, and once more after the signal. Asks the leader, and after an error the next member. */
+/**
+ * Lists the voters every 50 ms, and once more after the signal. Asks the leader, and after an error the next member.
+ */
 async function recordVoters(before: MemberPod[], leader: string, signal: AbortSignal): Promise<Voters[]> {
   const changes = [{ time: Date.now(), names: namesOf(before) }];
   let asked = before.findIndex(({ metadata }) => metadata.name === leader);
@@ -62,7 +67,10 @@ async function recordVoters(before: MemberPod[], leader: string, signal: AbortSi
   return changes;
 }
 
-/** Retries a put until the client Service acknowledges it. Dials the Service's IP address, because DNS remembers a missing name. */
+/**
+ * Retries a put until the client Service acknowledges it. Dials the Service's IP address, because DNS remembers a
+ * missing name.
+ */
 async function firstWrite(api: Api): Promise<void> {
   const { spec } = await retryUntilSuccess('the client Service', () =>
     api.get(serviceKind, { namespace, name: 'etcd-client' }),

@@ -17,7 +17,10 @@ export interface SnapshotFile {
   readonly image: string;
 }
 
-/** A change or fault that a benchmark applies to a cluster: restore, resize, Pod deletion, volume loss, or a new etcd argument. */
+/**
+ * A change or fault that a benchmark applies to a cluster: restore, resize, Pod deletion, volume loss, or a new etcd
+ * argument.
+ */
 export type ProbeAction =
   /** A new cluster starts with a snapshot. */
   | { readonly kind: 'restore'; readonly size: number; readonly snapshotName: string; readonly file: SnapshotFile }
@@ -28,7 +31,9 @@ export type ProbeAction =
   /** An argument of etcd that needs new Pods. */
   | { readonly kind: 'newArgument' };
 
-/** The input of the benchmark probe: which action to time, in which namespace, and whether by the operator or by hand. */
+/**
+ * The input of the benchmark probe: which action to time, in which namespace, and whether by the operator or by hand.
+ */
 export interface ProbeTask {
   readonly namespace: string;
   readonly by: Actor;
@@ -58,7 +63,10 @@ export interface ProbeResult {
 /** The path of the script that performs and times one benchmark action inside the local cluster. */
 const probeFile = fileURLToPath(new URL('probe.ts', import.meta.url));
 
-/** Runs the probe process, which performs and times one benchmark action inside the local cluster. Resolves when all Pods are Ready as well. */
+/**
+ * Runs the probe process, which performs and times one benchmark action inside the local cluster. Resolves when all
+ * Pods are Ready as well.
+ */
 export async function runProbe(local: Cluster, task: ProbeTask): Promise<ProbeResult> {
   const command = [process.execPath, '--disable-warning=ExperimentalWarning', probeFile, JSON.stringify(task)] as const;
   const { child, exited } = local.run(command, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -24,7 +24,10 @@ const databaseSizeMB = 300;
 /** The name of the EtcdSnapshot that the benchmark restores from. */
 const snapshotName = 'filled';
 
-/** Times the start of a new cluster from a snapshot, by the operator and by hand, and resolves to the rows that compare them. */
+/**
+ * Times the start of a new cluster from a snapshot, by the operator and by hand, and resolves to the rows that compare
+ * them.
+ */
 export async function measureRestore(
   env: LocalEnv,
   runs: number,
@@ -54,7 +57,9 @@ async function fill(run: LocalTrial): Promise<void> {
   }
 }
 
-/** Times one restore into a new cluster, until its first write and until three voters serve. Then deletes that cluster. */
+/**
+ * Times one restore into a new cluster, until its first write and until three voters serve. Then deletes that cluster.
+ */
 async function restoreOnce(run: LocalTrial, by: Actor, file: SnapshotFile) {
   const act = { kind: 'restore', snapshotName, size: 3, file } as const;
   const { ms, firstWriteMs = Number.NaN } = await runProbe(run.local, { namespace, by, act });

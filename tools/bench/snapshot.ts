@@ -28,7 +28,10 @@ interface SnapshotFigures {
   readonly agentMB: readonly number[];
 }
 
-/** The benchmark `snapshot`: fills a real etcd member, and times its snapshots by the agent and by `etcdctl snapshot save`. */
+/**
+ * The benchmark `snapshot`: fills a real etcd member, and times its snapshots by the agent and by
+ * `etcdctl snapshot save`.
+ */
 export async function measureSnapshot(runs: number, report: Report): Promise<SnapshotFigures> {
   const folder = await mkdtemp(join(tmpdir(), 'bench-snapshot-'));
   const env = await realEtcd('3.6');
@@ -108,7 +111,10 @@ async function measure(
   };
 }
 
-/** Builds the agent's task for a snapshot of this member, with the defaults of an EtcdSnapshot: compressed, and read back. */
+/**
+ * Builds the agent's task for a snapshot of this member, with the defaults of an EtcdSnapshot: compressed, and read
+ * back.
+ */
 const taskFor = ({ name, host, serverName }: MemberSite, clusterID: string, id: string): SnapshotTask => ({
   kind: 'Snapshot',
   snapshot: { namespace: 'x', name: 's', uid: crypto.randomUUID() },

@@ -1,4 +1,5 @@
-// The benchmark `standby`: three members follow three others under writes. Then the source is fenced, both are compared, and the standby takes over.
+// The benchmark `standby`: three members follow three others under writes. Then the source is fenced, both are
+// compared, and the standby takes over.
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -18,10 +19,16 @@ const writesPerSecond = 500;
 /** How many distinct keys the writes of the benchmark `standby` cycle through. */
 const keyCount = 5_000;
 
-/** The most writes in flight to the source. Further ones are skipped, so a slow source gets fewer, and the report says how many. */
+/**
+ * The most writes in flight to the source. Further ones are skipped, so a slow source gets fewer, and the report says
+ * how many.
+ */
 const maxPendingWrites = 50;
 
-/** The benchmark `standby`: measures a standby's lag and its feeder's costs while it follows a source under writes, and then the write gap of the cutover. */
+/**
+ * The benchmark `standby`: measures a standby's lag and its feeder's costs while it follows a source under writes, and
+ * then the write gap of the cutover.
+ */
 export async function measureStandby(minutes: number, report: (line: string) => void): Promise<readonly Measurement[]> {
   const app = await mkdtemp(join(tmpdir(), 'bench-standby-'));
   await using _ = { [Symbol.asyncDispose]: () => rm(app, { recursive: true, force: true }) };
@@ -70,7 +77,9 @@ async function measureMaxLagMs(move: Migration, end: number): Promise<number> {
   return most;
 }
 
-/** Starts writing to the source at a fixed rate, however long the responses take, and tracks the acknowledged writes. */
+/**
+ * Starts writing to the source at a fixed rate, however long the responses take, and tracks the acknowledged writes.
+ */
 function startWrites(move: Migration) {
   const acknowledged = { count: 0, revision: 0n, time: 0 };
   const connection = new EtcdConnection(move.source, undefined);

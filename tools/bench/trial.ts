@@ -1,5 +1,5 @@
-// A measured run has a namespace of its own. If something writes meanwhile, the run ends with a proof that no acknowledged write was lost:
-// figures of a run that lost one would be worth nothing.
+// A measured run has a namespace of its own. If something writes meanwhile, the run ends with a proof that no
+// acknowledged write was lost: figures of a run that lost one would be worth nothing.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clientImpact, type ClientImpact } from '../../test/support/e2e/client-impact.ts';
 import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
@@ -16,7 +16,10 @@ import type { Actor } from './probing.ts';
 /** A callback that prints one line of progress. */
 type Report = (line: string) => void;
 
-/** A test environment with a local Kubernetes cluster. Only there can a program run inside the cluster's network and connect to Pods. */
+/**
+ * A test environment with a local Kubernetes cluster. Only there can a program run inside the cluster's network and
+ * connect to Pods.
+ */
 export interface LocalEnv extends TestEnv {
   readonly local: Cluster;
 }
@@ -26,7 +29,10 @@ export interface LocalTrial extends ScenarioRun {
   readonly local: Cluster;
 }
 
-/** The context of a benchmark run that compares the operator with a manual procedure: which of the two acts, and the background writer. */
+/**
+ * The context of a benchmark run that compares the operator with a manual procedure: which of the two acts, and the
+ * background writer.
+ */
 export interface ComparedTrial extends LocalTrial {
   readonly by: Actor;
   /** Absent: nothing writes. */
@@ -58,7 +64,10 @@ export async function inNamespace<T>(
   }
 }
 
-/** Runs `run`, then the checks. They run after a failure too, because they also restore nodes and processes. Throws the first failure. */
+/**
+ * Runs `run`, then the checks. They run after a failure too, because they also restore nodes and processes. Throws the
+ * first failure.
+ */
 export async function withChecks<T>(run: () => Promise<T>, checks: readonly (() => Promise<void>)[]): Promise<T> {
   const ran = await Promise.allSettled([run()]);
   const ends: PromiseSettledResult<unknown>[] = [...ran];
@@ -69,7 +78,9 @@ export async function withChecks<T>(run: () => Promise<T>, checks: readonly (() 
   return result.value;
 }
 
-/** Starts a client that writes 200 keys a second and records the answers. Returns the benchmark trial with that writer. */
+/**
+ * Starts a client that writes 200 keys a second and records the answers. Returns the benchmark trial with that writer.
+ */
 export async function withWriter<T extends ComparedTrial>(run: T): Promise<T & { readonly writer: Writer }> {
   const endpoint = run.by === 'hand' ? { endpoint: clientURL(run.namespace) } : {};
   return { ...run, writer: await startWriter(run, clusterName, { rate: 200, ...endpoint }) };

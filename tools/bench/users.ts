@@ -7,7 +7,10 @@ import { clusterName } from './manifests.ts';
 import type { ComparisonRow, Timing } from './page.ts';
 import { clientImpactSince, inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 
-/** Runs the benchmark `users`: how long many EtcdUsers with certificates, created at once under writes, take to become ready. */
+/**
+ * Runs the benchmark `users`: how long many EtcdUsers with certificates, created at once under writes, take to become
+ * ready.
+ */
 export async function measureUsers(
   env: LocalEnv,
   runs: number,
@@ -19,7 +22,10 @@ export async function measureUsers(
   return { title: `${manyUsersCount} EtcdUsers with certificates, under writes`, operator, hand: [] };
 }
 
-/** One run of the benchmark `users`: creates a cluster and many EtcdUsers, and returns the duration and the longest write gap. */
+/**
+ * One run of the benchmark `users`: creates a cluster and many EtcdUsers, and returns the duration and the longest
+ * write gap.
+ */
 async function measureOnce(run: LocalTrial): Promise<Timing> {
   await applyCluster(run, clusterName, { size: 3, tls: requireTLS, auth: authDelegatingTo(`${run.namespace}-*`) });
   await waitUntilSettled(run, clusterName);

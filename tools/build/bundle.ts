@@ -5,10 +5,16 @@ import { basename, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from 'esbuild';
 import { checkout } from './catalog.mjs';
 
-/** Code at the top of each bundle that defines `require`: bundled CommonJS modules need it for Node.js built-ins, and an ES module lacks it. */
+/**
+ * Code at the top of each bundle that defines `require`: bundled CommonJS modules need it for Node.js built-ins, and an
+ * ES module lacks it.
+ */
 const requireBanner = "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
 
-/** Modules that are bundled separately and loaded on demand, because most operators need neither: one for a kubeconfig, one to issue certificates. */
+/**
+ * Modules that are bundled separately and loaded on demand, because most operators need neither: one for a kubeconfig,
+ * one to issue certificates.
+ */
 const lazyModules = ['src/kube/access-kubeconfig.ts', 'src/pki/x509.ts'];
 /** The name of the .js file that a TypeScript source is bundled into. */
 const fileOf = (path: string): string => basename(path).replace(/\.ts$/, '.js');
@@ -25,10 +31,16 @@ const externalizeLazyModules: Plugin = {
 /** Keeps names by not shortening them. `keepNames` redefines the name of each closure whenever one is created. */
 const originalNames: BuildOptions = { minify: false, minifyWhitespace: true, minifySyntax: true, keepNames: false };
 
-/** The output folder for the agent's code chunks. Each storage client is a chunk, because an agent loads only the one that it uses. */
+/**
+ * The output folder for the agent's code chunks. Each storage client is a chunk, because an agent loads only the one
+ * that it uses.
+ */
 const agentChunksFolder = 'agent';
 
-/** Writes main.js, the lazy modules, agent.js with its parts, LICENSES.txt and packages/ into the folder. Resolves to the folders of the packages in them. */
+/**
+ * Writes main.js, the lazy modules, agent.js with its parts, LICENSES.txt and packages/ into the folder. Resolves to
+ * the folders of the packages in them.
+ */
 export async function bundleOperator(
   folder: string,
   entry: string = join(checkout, 'src/main.ts'),
@@ -55,8 +67,8 @@ export async function bundleOperator(
 }
 
 /**
- * Writes a minimal package.json for each bundled npm package, because vulnerability scanners find packages by that file. They
- * lie where Node.js resolves no import.
+ * Writes a minimal package.json for each bundled npm package, because vulnerability scanners find packages by that
+ * file. They lie where Node.js resolves no import.
  */
 async function writePackageManifests(folder: string, packages: readonly string[]): Promise<void> {
   for (const path of packages) {

@@ -8,8 +8,8 @@ import { basename, dirname, join } from 'node:path';
 const maxEntriesPerName = 2;
 
 /**
- * Marks a build cache entry as used, and removes the least recently used entries of the same name. Names end in `-<12 hex
- * digits>`. A build that still runs has another name, so it does not count.
+ * Marks a build cache entry as used, and removes the least recently used entries of the same name. Names end in
+ * `-<12 hex digits>`. A build that still runs has another name, so it does not count.
  */
 export async function touchAndPrune(used: string): Promise<void> {
   const now = new Date();
@@ -27,7 +27,10 @@ function nameOf(entry: string): string {
   return entry.replace(/-[0-9a-f]{12}(\.tar)?$/, '');
 }
 
-/** Moves a finished folder into the cache atomically. If a concurrent process has made the same entry first, that one stays. */
+/**
+ * Moves a finished folder into the cache atomically. If a concurrent process has made the same entry first, that one
+ * stays.
+ */
 export async function moveIntoCache(finished: string, entry: string): Promise<void> {
   try {
     await rename(finished, entry);

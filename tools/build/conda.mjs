@@ -1,9 +1,13 @@
 // @ts-check
-// How finished programs come from the channel conda-forge. Only the channel's name is given, so a mirror in the user's settings applies.
+// How finished programs come from the channel conda-forge. Only the channel's name is given, so a mirror in the user's
+// settings applies.
 import { join } from 'node:path';
 import { isExecutable, onPath } from '../preflight/path.mjs';
 
-/** The path of micromamba, if installed. Its installer makes it a function of the shell, and names the program in MAMBA_EXE. */
+/**
+ * The path of micromamba, if installed. Its installer makes it a function of the shell, and names the program in
+ * MAMBA_EXE.
+ */
 export function micromamba() {
   return [...onPath('micromamba'), process.env['MAMBA_EXE'] ?? ''].find(isExecutable);
 }

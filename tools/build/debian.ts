@@ -1,4 +1,5 @@
-// Programs of Debian packages that only some tests need. They are unpacked into the cache folder, so nothing is installed or started.
+// Programs of Debian packages that only some tests need. They are unpacked into the cache folder, so nothing is
+// installed or started.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
@@ -17,7 +18,10 @@ export async function debianPrograms(name: 'prometheus' | 'lua5.4' | 'rclone'): 
   return join(folder, 'usr/bin');
 }
 
-/** Unpacks these Debian packages, and the dependencies that this machine lacks, into the cache if they are missing. Resolves to the root folder. */
+/**
+ * Unpacks these Debian packages, and the dependencies that this machine lacks, into the cache if they are missing.
+ * Resolves to the root folder.
+ */
 export async function debianTree(names: readonly string[]): Promise<string> {
   const folder = join(cacheFolder(), 'deb', names.join('+'));
   if (existsSync(folder)) return folder;
@@ -26,7 +30,10 @@ export async function debianTree(names: readonly string[]): Promise<string> {
   return folder;
 }
 
-/** Runs apt-get. Retries once after `apt-get update`: package lists can be missing, or name files that the mirror no longer has. */
+/**
+ * Runs apt-get. Retries once after `apt-get update`: package lists can be missing, or name files that the mirror no
+ * longer has.
+ */
 async function aptGet(args: readonly string[], cwd?: string): Promise<string> {
   const attempt = async () => (await run('apt-get', ['-q', ...args], { cwd })).stdout;
   return attempt().catch(() => run('apt-get', ['-q', 'update']).then(attempt));

@@ -139,8 +139,8 @@ export function artifact(config: Content, layers: readonly Content[]): Artifact 
 }
 
 /**
- * An archive as `docker save` writes it: an OCI layout with one more file. containerd reads the layout, and Docker the file.
- * `ctr images import`, `docker load`, `kind load image-archive` and `minikube image load` take it.
+ * An archive as `docker save` writes it: an OCI layout with one more file. containerd reads the layout, and Docker the
+ * file. `ctr images import`, `docker load`, `kind load image-archive` and `minikube image load` take it.
  */
 export function archiveOf({ manifest, config, layers }: Artifact, reference: string): readonly Buffer[] {
   const annotations = { 'io.containerd.image.name': reference };

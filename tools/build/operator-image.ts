@@ -1,12 +1,15 @@
-// The one definition of the operator's image: its files, user and entrypoint. A test compares the Dockerfile with it. The base has Node and its libraries: a
-// public image in a release, this machine's files on the local cluster.
+// The one definition of the operator's image: its files, user and entrypoint. A test compares the Dockerfile with it.
+// The base has Node and its libraries: a public image in a release, this machine's files on the local cluster.
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bundleOperator } from './bundle.ts';
 import type { ImageFile, ImageSettings } from './oci.ts';
 
-/** What the bundler makes (relative to its output folder) and where that lies in the image. `agent` and `packages` are folders. */
+/**
+ * What the bundler makes (relative to its output folder) and where that lies in the image. `agent` and `packages` are
+ * folders.
+ */
 export const applicationFiles: readonly { readonly built: string; readonly path: string }[] = [
   { built: 'main.js', path: '/app/main.js' },
   { built: 'access-kubeconfig.js', path: '/app/access-kubeconfig.js' },
@@ -17,13 +20,21 @@ export const applicationFiles: readonly { readonly built: string; readonly path:
   { built: 'packages', path: '/app/packages' },
 ];
 
-/** The path of Node.js in the public base image. The image that we build without a registry puts it at the same place. */
+/**
+ * The path of Node.js in the public base image. The image that we build without a registry puts it at the same place.
+ */
 export const nodePath = '/nodejs/bin/node';
 
-/** The V8 flag that keeps the young generation small: it costs some speed, and saves memory. With room, the operator takes more (src/process/heap.ts). */
+/**
+ * The V8 flag that keeps the young generation small: it costs some speed, and saves memory. With room, the operator
+ * takes more (src/process/heap.ts).
+ */
 const memoryFlag = '--max-semi-space-size=2';
 
-/** The image's entrypoint, environment and user. No shell, nothing written to the root file system, and a user that no file belongs to. */
+/**
+ * The image's entrypoint, environment and user. No shell, nothing written to the root file system, and a user that no
+ * file belongs to.
+ */
 export const operatorSettings: Required<Omit<ImageSettings, 'command'>> = {
   entrypoint: [nodePath, memoryFlag, '/app/main.js'],
   // One arena of malloc instead of one for each thread.
@@ -32,7 +43,9 @@ export const operatorSettings: Required<Omit<ImageSettings, 'command'>> = {
   workingDirectory: '/app',
 };
 
-/** Bundles the operator, and gives its files and the folders of its packages to `use`. The files exist until `use` ends. */
+/**
+ * Bundles the operator, and gives its files and the folders of its packages to `use`. The files exist until `use` ends.
+ */
 export async function withBundledFiles<T>(
   use: (files: readonly ImageFile[], packages: readonly string[]) => Promise<T>,
   bundle: typeof bundleOperator = bundleOperator,

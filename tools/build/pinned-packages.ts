@@ -9,8 +9,8 @@ import { moveIntoCache, touchAndPrune } from './cache.ts';
 import { cacheFolder, checkout } from './catalog.mjs';
 
 /**
- * Installs the npm packages that tools/NAME pins into the cache if they are missing, and resolves to their node_modules.
- * `platform`: another platform than this one, as Node.js names it.
+ * Installs the npm packages that tools/NAME pins into the cache if they are missing, and resolves to their
+ * node_modules. `platform`: another platform than this one, as Node.js names it.
  */
 export async function pinnedPackages(
   name: 'azurite' | 'etcd3' | 'plugin' | 'site',

@@ -112,7 +112,9 @@ export async function bundlePlugin() {
   return { code: outputFiles[0]?.contents ?? new Uint8Array(), used: packageFolders(Object.keys(metafile.inputs)) };
 }
 
-/** The documented sentinel in the Node.js binary that says whether a single executable application (SEA) is injected. */
+/**
+ * The documented sentinel in the Node.js binary that says whether a single executable application (SEA) is injected.
+ */
 const seaFuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 /** Writes the kubectl plugin as one executable: a copy of Node.js with the script injected. */
@@ -137,7 +139,10 @@ async function writeSingleExecutable(folder: string, node: string, code: Uint8Ar
   }
 }
 
-/** Writes the blob for a Node.js single executable, and resolves to its path. It contains the script's path, so only a relative one is reproducible. */
+/**
+ * Writes the blob for a Node.js single executable, and resolves to its path. It contains the script's path, so only a
+ * relative one is reproducible.
+ */
 export async function writeSeaBlob(node: string, code: Uint8Array, folder: string): Promise<string> {
   const config = { main: 'plugin.cjs', output: 'blob', disableExperimentalSEAWarning: true };
   await writeFile(join(folder, 'plugin.cjs'), code);
@@ -146,7 +151,10 @@ export async function writeSeaBlob(node: string, code: Uint8Array, folder: strin
   return join(folder, config.output);
 }
 
-/** Writes the plugin for macOS: an unchanged Node.js, the bundle, and a launcher script. macOS refuses a binary that was changed after signing. */
+/**
+ * Writes the plugin for macOS: an unchanged Node.js, the bundle, and a launcher script. macOS refuses a binary that was
+ * changed after signing.
+ */
 async function writeNodeWithLauncher(folder: string, node: string, code: Uint8Array): Promise<void> {
   const files = join(folder, 'etcdc');
   await mkdir(files);

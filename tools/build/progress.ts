@@ -1,4 +1,5 @@
-// Reports the progress of a series of builds: the percentage, and the time left. It understands only the output of `go build -v`.
+// Reports the progress of a series of builds: the percentage, and the time left. It understands only the output of
+// `go build -v`.
 
 /** The interval between two progress lines of a build. */
 const showEveryMs = 10_000;
@@ -10,7 +11,9 @@ const defaultPackagesPerSecond = 8;
 /** The weight of the default compile speed in the estimate of the time left, as a number of compiled packages. */
 const defaultSpeedWeight = 150;
 
-/** One build or download whose progress is reported: its name, its number of Go packages, and the function that runs it. */
+/**
+ * One build or download whose progress is reported: its name, its number of Go packages, and the function that runs it.
+ */
 export interface Build {
   readonly name: string;
   /** How many packages it compiles where nothing of it is compiled yet. */

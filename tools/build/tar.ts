@@ -77,7 +77,9 @@ function typeOf(content: TarEntry['content']): string {
   return 'link' in content ? '2' : '0';
 }
 
-/** Splits a path of more than 100 bytes at a slash, into the ustar fields prefix and name. Throws if it does not fit. */
+/**
+ * Splits a path of more than 100 bytes at a slash, into the ustar fields prefix and name. Throws if it does not fit.
+ */
 function splitPath(path: string): { name: string; prefix: string } {
   if (Buffer.byteLength(path) <= 100) return { name: path, prefix: '' };
   const cut = path.lastIndexOf('/', Math.min(155, path.length - 2));

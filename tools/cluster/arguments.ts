@@ -11,7 +11,10 @@ export type CommandWithoutArgs = (typeof noArgCommandNames)[number];
 /** A subcommand of `npm run cluster` that needs arguments. */
 export type CommandWithArgs = (typeof argCommandNames)[number];
 
-/** The parsed command line of `npm run cluster`: a request for help, a usage error, or a subcommand with the cluster's name. */
+/**
+ * The parsed command line of `npm run cluster`: a request for help, a usage error, or a subcommand with the cluster's
+ * name.
+ */
 export type Invocation =
   | { readonly kind: 'help' }
   | { readonly kind: 'mistake'; readonly message: string }
@@ -28,7 +31,9 @@ export type Invocation =
       readonly args: readonly string[];
     };
 
-/** Parses the command line. Options are ours up to the first argument that belongs to kubectl or to the command to run. */
+/**
+ * Parses the command line. Options are ours up to the first argument that belongs to kubectl or to the command to run.
+ */
 export function parseArguments(argv: readonly string[]): Invocation {
   const before = takeOptions(argv);
   const [command = '', ...others] = before.rest;

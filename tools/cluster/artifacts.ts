@@ -22,7 +22,10 @@ export interface RunArtifacts {
   readonly imageStore: string;
 }
 
-/** Builds the missing binaries and images that a local cluster boots from. `etcd` names the minors to preload besides the default version. */
+/**
+ * Builds the missing binaries and images that a local cluster boots from. `etcd` names the minors to preload besides
+ * the default version.
+ */
 export async function ensureArtifacts(etcd: readonly EtcdBuild[], report: Report): Promise<RunArtifacts> {
   const program = await ensureBinaries([...new Set([...clusterBuilds, ...etcd])], report);
   const images: RunImage[] = [];

@@ -10,12 +10,18 @@ import type { HostFacts } from './settings.ts';
 
 /** The cgroup v2 controllers that are delegated to the kubelets. */
 const controllers = ['cpuset', 'cpu', 'io', 'memory', 'hugetlb', 'pids'];
-/** The CPU weight of all Pods together, in cgroup v1 and v2: six times the default, as for three nodes with two cores each. */
+/**
+ * The CPU weight of all Pods together, in cgroup v1 and v2: six times the default, as for three nodes with two cores
+ * each.
+ */
 const cpuWeightOfPods = { 'cpu.shares': 6144, 'cpu.weight': 600 };
 /** The nice value of all daemons of one local cluster together: about 2.4 times the default CPU weight. */
 const niceOfDaemons = -4;
 
-/** Creates each kubelet's root cgroup. It must exist in every hierarchy (v2 has one), with every controller delegated to it. */
+/**
+ * Creates each kubelet's root cgroup. It must exist in every hierarchy (v2 has one), with every controller delegated to
+ * it.
+ */
 export async function makeCgroups(run: string, found: HostFacts): Promise<void> {
   const hierarchies = found.cgroup === 'v2' ? [cgroupMount] : await subfolders(cgroupMount);
   for (const hierarchy of hierarchies) {
@@ -26,7 +32,10 @@ export async function makeCgroups(run: string, found: HostFacts): Promise<void> 
   }
 }
 
-/** Raises the CPU weight of the Pods. By default they would share that of one process, and starve beside API servers and kubelets. */
+/**
+ * Raises the CPU weight of the Pods. By default they would share that of one process, and starve beside API servers and
+ * kubelets.
+ */
 async function setCpuWeight(folder: string): Promise<void> {
   for (const [file, weight] of Object.entries(cpuWeightOfPods))
     if (existsSync(join(folder, file))) await writeFile(join(folder, file), String(weight));

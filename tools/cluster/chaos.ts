@@ -9,7 +9,10 @@ export function sendSignals(pids: readonly number[], signal: NodeJS.Signals): vo
   for (const pid of pids) sendSignal(pid, signal);
 }
 
-/** The PIDs of a container's processes, as the caller's PID namespace sees them. Found by their cgroup, which is named after the container ID. */
+/**
+ * The PIDs of a container's processes, as the caller's PID namespace sees them. Found by their cgroup, which is named
+ * after the container ID.
+ */
 export function processesOf(containerId: string): number[] {
   return readdirSync('/proc')
     .filter((entry) => /^\d+$/.test(entry) && readProcessFile(entry, 'cgroup').includes(containerId))

@@ -58,14 +58,18 @@ async function down(name: string): Promise<number> {
   return 0;
 }
 
-/** The subcommand `status`: prints the state of the local Kubernetes cluster. The exit code is 1 if it is not running. */
+/**
+ * The subcommand `status`: prints the state of the local Kubernetes cluster. The exit code is 1 if it is not running.
+ */
 async function status(name: string): Promise<number> {
   const found = await clusterStatus(name);
   console.log(formatStatus(name, found));
   return found === undefined ? 1 : 0;
 }
 
-/** Loads images on every node. Each argument is an image of ours, which is built if missing, or the path of an archive. */
+/**
+ * Loads images on every node. Each argument is an image of ours, which is built if missing, or the path of an archive.
+ */
 async function load(cluster: Cluster, images: readonly string[]): Promise<number> {
   for (const word of images) {
     const ours = imageNames.find((name) => name === word);

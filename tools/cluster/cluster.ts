@@ -1,5 +1,6 @@
-// The handle on a running local cluster, for tests, demo and benchmark: start or attach, then everything that can be done with it. Works alike on the host
-// and inside the run (in a command that `run` started), except that only the host ends it.
+// The handle on a running local cluster, for tests, demo and benchmark: start or attach, then everything that can be
+// done with it. Works alike on the host and inside the run (in a command that `run` started), except that only the host
+// ends it.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -15,7 +16,10 @@ import type { RunConfig } from './run-config.ts';
 import { endRun, runFolderOf, isAlive, readRunRecord } from './runs.ts';
 import { startRun, type StartOptions } from './start.ts';
 
-/** A handle on a running local Kubernetes cluster: runs kubectl and commands in it, loads images, injects faults, and stops it. */
+/**
+ * A handle on a running local Kubernetes cluster: runs kubectl and commands in it, loads images, injects faults, and
+ * stops it.
+ */
 export interface Cluster {
   readonly name: string;
   /** The run's folder as seen from here: logs in log/, each node's volumes in NODE/volumes. */
@@ -25,13 +29,19 @@ export interface Cluster {
   /** For what `run` starts; it has KUBECONFIG set to this already. */
   readonly insideKubeconfig: string;
   readonly kubectlPath: string;
-  /** Runs kubectl and resolves to its standard output; throws with its error output. Killed after `seconds`, by default 60. */
+  /**
+   * Runs kubectl and resolves to its standard output; throws with its error output. Killed after `seconds`, by
+   * default 60.
+   */
   kubectl(args: readonly string[], options?: { input?: string; seconds?: number }): Promise<string>;
   /** A command in the run's namespaces, where Pod and Service addresses can be dialled and cluster DNS answers. */
   run(command: readonly [string, ...string[]], options?: RunOptions): InsideProcess;
   /** Puts the images of an OCI archive on every node. */
   loadImage(archive: string): Promise<void>;
-  /** Disconnects the node from the network: it runs on, but reaches nobody. Not node1, through which `run` reaches Services. */
+  /**
+   * Disconnects the node from the network: it runs on, but reaches nobody. Not node1, through which `run` reaches
+   * Services.
+   */
   cutNode(node: string): Promise<void>;
   joinNode(node: string): Promise<void>;
   /** A signal for a program of the run, for example `kubelet-node2`; one that dies is started again after a second. */
@@ -78,7 +88,10 @@ export async function attachCluster(name: string = defaultName): Promise<Cluster
   return clusterAt(runFolderOf(name), record.init.pid);
 }
 
-/** Creates the handle on the local cluster in this folder. `init` is the PID whose namespaces commands enter; undefined when already inside. */
+/**
+ * Creates the handle on the local cluster in this folder. `init` is the PID whose namespaces commands enter; undefined
+ * when already inside.
+ */
 function clusterAt(folder: string, init: number | undefined): Cluster {
   const { name, programs } = readRunConfig(folder);
   const kubeconfig = init === undefined ? insideKubeconfig : join(folder, 'kubeconfig');
@@ -136,7 +149,10 @@ async function waitForSuccess({ child, exited }: InsideProcess): Promise<void> {
   if (code !== 0) throw new Error(`${child.spawnargs.join(' ')}: exit code ${code}\n${output.trim()}`);
 }
 
-/** The environment variables of a command inside a local cluster: the cluster's name, KUBECONFIG, and a PATH with kubectl. */
+/**
+ * The environment variables of a command inside a local cluster: the cluster's name, KUBECONFIG, and a PATH with
+ * kubectl.
+ */
 function insideEnvironment(name: string, programs: string): Record<string, string> {
   return {
     [insideClusterVariable]: name,
@@ -151,7 +167,9 @@ function readRunConfig(folder: string): RunConfig {
   return config;
 }
 
-/** The record, with the PID, of a local cluster's daemon such as `kubelet-node2`. Throws if there is none of that name. */
+/**
+ * The record, with the PID, of a local cluster's daemon such as `kubelet-node2`. Throws if there is none of that name.
+ */
 function componentNamed(folder: string, name: string): ComponentRecord {
   const found = readComponents(folder);
   const component = found.find((each) => each.name === name);

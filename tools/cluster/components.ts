@@ -12,7 +12,10 @@ export interface Component {
   readonly bootRetries?: number;
 }
 
-/** The stored state of a local cluster's daemon, which `status` reads: its name, restarts, and PID inside the cluster's namespace. */
+/**
+ * The stored state of a local cluster's daemon, which `status` reads: its name, restarts, and PID inside the cluster's
+ * namespace.
+ */
 export interface ComponentRecord {
   readonly name: string;
   readonly pid: number;
@@ -30,14 +33,20 @@ export class ComponentError extends Error {
   }
 }
 
-/** Environment variables that make Go programs collect garbage less often and use one core. With few cores, the defaults cost a third of their CPU. */
+/**
+ * Environment variables that make Go programs collect garbage less often and use one core. With few cores, the defaults
+ * cost a third of their CPU.
+ */
 export const lowCpuGoEnv = { GOGC: '300', GOMAXPROCS: '1' };
 /** The delay before a daemon of the local cluster that has exited is started again. */
 const restartAfterMs = 1000;
 /** How many of the last log lines go into the error of a failed daemon. */
 const tailLines = 15;
 
-/** Starts the daemons of a local cluster and keeps their logs. Reports one that dies during the boot, and restarts one that dies later. */
+/**
+ * Starts the daemons of a local cluster and keeps their logs. Reports one that dies during the boot, and restarts one
+ * that dies later.
+ */
 export class ComponentSupervisor {
   /** Rejects when a component ends before keepAlive was called. */
   readonly failure: Promise<never>;

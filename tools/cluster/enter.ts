@@ -14,7 +14,10 @@ export interface RunOptions {
   readonly cwd?: string;
 }
 
-/** A process started inside a local cluster's Linux namespaces. Signal it by `kill`: a signal to `child` itself would only reach nsenter. */
+/**
+ * A process started inside a local cluster's Linux namespaces. Signal it by `kill`: a signal to `child` itself would
+ * only reach nsenter.
+ */
 export interface InsideProcess {
   readonly child: ChildProcess;
   kill(signal: NodeJS.Signals): void;

@@ -18,7 +18,10 @@ import { until } from './wait.ts';
 /** The socket of the temporary containerd that imports images into the cached image store. */
 const socket = '/run/containerd-image-store.sock';
 
-/** The cache path of the containerd store for these images. Other images or another containerd version give another path. */
+/**
+ * The cache path of the containerd store for these images. Other images or another containerd version give another
+ * path.
+ */
 export function imageStorePath(cache: string, archives: readonly string[], containerdVersion: string): string {
   const content = JSON.stringify([
     containerdVersion,
@@ -28,7 +31,10 @@ export function imageStorePath(cache: string, archives: readonly string[], conta
   return join(cache, 'nodes', `containerd-${createHash('sha256').update(content).digest('hex').slice(0, 12)}`);
 }
 
-/** Creates the cached containerd store of the preloaded images if it is missing. Several clusters may do so at once: the first to finish wins. */
+/**
+ * Creates the cached containerd store of the preloaded images if it is missing. Several clusters may do so at once: the
+ * first to finish wins.
+ */
 export async function ensureImageStore({ folder, imageStore, images }: RunConfig): Promise<void> {
   if (!existsSync(imageStore)) {
     const unfinished = join(folder, 'image-store');
@@ -79,7 +85,10 @@ async function fillStore(folder: string, root: string, images: RunConfig['images
   await ended;
 }
 
-/** Tags an image with its digest, as a pull from a registry does. Only then do kubelets report the digest, and find the image by it. */
+/**
+ * Tags an image with its digest, as a pull from a registry does. Only then do kubelets report the digest, and find the
+ * image by it.
+ */
 async function nameByDigest(reference: string): Promise<void> {
   const images = ['--address', socket, '--namespace', 'k8s.io', 'images'];
   const listed = await exec('ctr', [...images, 'ls', `name==${reference}`]);

@@ -8,7 +8,9 @@ import { pkiFolder } from './layout.ts';
 /** The timeout of one request to the local cluster's API server. */
 const timeoutMs = 5000;
 
-/** Sends a GET to the local cluster's API server as admin, and resolves to the body. Throws unless the status is 200. */
+/**
+ * Sends a GET to the local cluster's API server as admin, and resolves to the body. Throws unless the status is 200.
+ */
 export function get(addresses: Addresses, path: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const read = (file: string): Buffer => readFileSync(`${pkiFolder}/${file}`);

@@ -3,7 +3,10 @@
 /** The name of the local cluster when `--name` is not given. */
 export const defaultName = 'default';
 
-/** Why a name is invalid for a local cluster, which uses it for a folder, a cgroup and in other names. Undefined if it is valid. */
+/**
+ * Why a name is invalid for a local cluster, which uses it for a folder, a cgroup and in other names. Undefined if it
+ * is valid.
+ */
 export function validateName(name: string): string | undefined {
   if (/^[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?$/.test(name)) return undefined;
   return `"${name}" can't be a cluster's name: use up to 32 lower case letters, digits and dashes`;

@@ -29,14 +29,18 @@ export async function applyNetwork(family: IPFamily): Promise<void> {
   }
 }
 
-/** The command that connects or disconnects a node. A disconnected node keeps running, but reaches nobody and is reached by nobody. */
+/**
+ * The command that connects or disconnects a node. A disconnected node keeps running, but reaches nobody and is reached
+ * by nobody.
+ */
 export function linkCommand(node: ClusterNode, state: 'up' | 'down'): [string, ...string[]] {
   return ['ip', 'link', 'set', node.link, state];
 }
 
 /**
- * Shell scripts that enable IP forwarding, and netfilter on bridges. Without the latter, a Pod that reaches a Service whose
- * Pod is on the same node gets answers from the wrong address: they cross the bridge without being translated back.
+ * Shell scripts that enable IP forwarding, and netfilter on bridges. Without the latter, a Pod that reaches a Service
+ * whose Pod is on the same node gets answers from the wrong address: they cross the bridge without being translated
+ * back.
  */
 const sysctlScripts: Readonly<Record<IPFamily, string>> = {
   IPv4: `
@@ -49,7 +53,10 @@ echo 1 > /proc/sys/net/ipv6/conf/all/forwarding
 echo 1 > /proc/sys/net/bridge/bridge-nf-call-ip6tables`,
 };
 
-/** The `ip -batch` commands for the local cluster's own network namespace: the bridge, a veth pair for each node, and routes. */
+/**
+ * The `ip -batch` commands for the local cluster's own network namespace: the bridge, a veth pair for each node, and
+ * routes.
+ */
 function rootLines(addresses: Addresses): string[] {
   return [
     'link set lo up',
@@ -66,7 +73,10 @@ function rootLines(addresses: Addresses): string[] {
   ];
 }
 
-/** The `ip -batch` commands for a node's network namespace: its address, and routes to the bridge and to the Pods of other nodes. */
+/**
+ * The `ip -batch` commands for a node's network namespace: its address, and routes to the bridge and to the Pods of
+ * other nodes.
+ */
 function nodeLines(node: ClusterNode, addresses: Addresses): string[] {
   return [
     'link set lo up',

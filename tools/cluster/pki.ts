@@ -16,7 +16,10 @@ import {
   type ClusterNode,
 } from './layout.ts';
 
-/** Who gets a certificate: the file's name, the subject that Kubernetes reads user and groups from, and the names it serves under. */
+/**
+ * Who gets a certificate: the file's name, the subject that Kubernetes reads user and groups from, and the names it
+ * serves under.
+ */
 export interface Identity {
   readonly file: string;
   readonly subject: string;

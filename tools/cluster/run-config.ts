@@ -28,7 +28,9 @@ export interface RunConfig {
   readonly imageStore: string;
 }
 
-/** An IPC message from the process that boots a local cluster to its starter: a finished step, readiness, or a failure. */
+/**
+ * An IPC message from the process that boots a local cluster to its starter: a finished step, readiness, or a failure.
+ */
 export type KeeperMessage =
   | { readonly kind: 'step'; readonly title: string; readonly seconds: number }
   | { readonly kind: 'ready' }

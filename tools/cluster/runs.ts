@@ -1,5 +1,5 @@
-// The runs on this machine: one folder each below the cache folder, with a record of who owns it. A run lives exactly as
-// long as its outer process; what a dead one left is swept. Starting is start.ts's part.
+// The runs on this machine: one folder each below the cache folder, with a record of who owns it. A run lives exactly
+// as long as its outer process; what a dead one left is swept. Starting is start.ts's part.
 import { readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -15,7 +15,10 @@ export interface ProcessId {
   readonly startTime: string;
 }
 
-/** The content of a local cluster's run.json: its owner and init processes, whether it is ready, and when it was started. */
+/**
+ * The content of a local cluster's run.json: its owner and init processes, whether it is ready, and when it was
+ * started.
+ */
 export interface RunRecord {
   /** Ending this process ends the run: the outer process, before that whoever prepares the run. */
   readonly owner: ProcessId;
@@ -77,7 +80,10 @@ export function processId(pid: number): ProcessId | undefined {
   }
 }
 
-/** Parses a process's start time from /proc/PID/stat, whose second field, the program's name, may hold spaces and brackets. Throws for a zombie. */
+/**
+ * Parses a process's start time from /proc/PID/stat, whose second field, the program's name, may hold spaces and
+ * brackets. Throws for a zombie.
+ */
 export function parseStartTime(stat: string): string {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const state = fields[0];
@@ -93,7 +99,10 @@ export async function endRun(name: string): Promise<void> {
   await removeLeftovers(name);
 }
 
-/** Kills the processes of a local cluster, but keeps its folder for the logs. The next cleanup of dead clusters removes that. */
+/**
+ * Kills the processes of a local cluster, but keeps its folder for the logs. The next cleanup of dead clusters removes
+ * that.
+ */
 export async function endProcesses(name: string, { init, owner }: RunRecord): Promise<void> {
   for (const id of [init, owner]) {
     if (id !== undefined && isAlive(id) && id.pid !== process.pid) process.kill(id.pid, 'SIGKILL');

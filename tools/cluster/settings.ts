@@ -1,7 +1,10 @@
-// The settings of kubelet, containerd and kube-proxy that depend on the machine. Pure: the same host facts give the same settings. It does not inspect the
-// machine (host.ts does) and writes no file (node.ts does).
+// The settings of kubelet, containerd and kube-proxy that depend on the machine. Pure: the same host facts give the
+// same settings. It does not inspect the machine (host.ts does) and writes no file (node.ts does).
 
-/** The properties of this machine that a local cluster must adapt to: the cgroup version, and whether we hold CAP_SYS_RESOURCE. */
+/**
+ * The properties of this machine that a local cluster must adapt to: the cgroup version, and whether we hold
+ * CAP_SYS_RESOURCE.
+ */
 export interface HostFacts {
   readonly cgroup: 'v1' | 'v2';
   /** Whether we hold CAP_SYS_RESOURCE, without which nobody may lower an oom_score_adj. */

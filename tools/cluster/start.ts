@@ -1,4 +1,5 @@
-// Starts a run: programs and images, folder, namespaces, keeper; passes the keeper's progress on and returns when the cluster is up.
+// Starts a run: programs and images, folder, namespaces, keeper; passes the keeper's progress on and returns when the
+// cluster is up.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -70,7 +71,9 @@ export async function startRun(options: StartOptions): Promise<void> {
   report(`the cluster ${name} is up after ${((Date.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
-/** Whether the local cluster of this name is up. Removes a dead one, and throws if another process is still starting it. */
+/**
+ * Whether the local cluster of this name is up. Removes a dead one, and throws if another process is still starting it.
+ */
 async function isRunning(name: string): Promise<boolean> {
   const record = await readRunRecord(name);
   if (record === undefined) return false;
@@ -107,7 +110,10 @@ async function bootOrClean(config: RunConfig, server: Server, report: (line: str
   }
 }
 
-/** Opens a free port of 127.0.0.1 on the host's network. The socket is handed into the local cluster, which relays it to the API server. */
+/**
+ * Opens a free port of 127.0.0.1 on the host's network. The socket is handed into the local cluster, which relays it to
+ * the API server.
+ */
 function listenOnHost(): Promise<{ server: Server; port: number }> {
   const server = createServer();
   return new Promise((resolve, reject) => {
@@ -136,7 +142,10 @@ function spawnKeeper(folder: string): ChildProcess {
   return outer;
 }
 
-/** Reports the progress of the process that boots a local cluster. Resolves when the cluster is ready, and rejects with its message if the boot fails. */
+/**
+ * Reports the progress of the process that boots a local cluster. Resolves when the cluster is ready, and rejects with
+ * its message if the boot fails.
+ */
 function followKeeper(outer: ChildProcess, report: (line: string) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const deadline = setTimeout(
@@ -176,7 +185,10 @@ function firstChild(pid: number): ReturnType<typeof processId> {
   return child === undefined || child === '' ? undefined : processId(Number(child));
 }
 
-/** Lets this process exit without waiting for the local cluster's supervisor. With `endWithCaller` the IPC channel stays, and its end stops the cluster. */
+/**
+ * Lets this process exit without waiting for the local cluster's supervisor. With `endWithCaller` the IPC channel
+ * stays, and its end stops the cluster.
+ */
 function detachKeeper(outer: ChildProcess, endWithCaller: boolean): void {
   if (endWithCaller) outer.channel?.unref();
   else outer.disconnect();

@@ -8,7 +8,10 @@ import { parseNodeReadiness, type NodeReadiness } from './inside-api.ts';
 import { notRunningMessage } from './names.ts';
 import { runFolderOf, isAlive, readRunRecord } from './runs.ts';
 
-/** The state of a local Kubernetes cluster: node readiness, daemons, memory use, and the paths of its kubeconfig and logs. */
+/**
+ * The state of a local Kubernetes cluster: node readiness, daemons, memory use, and the paths of its kubeconfig and
+ * logs.
+ */
 export interface ClusterStatus {
   readonly name: string;
   readonly since: string;

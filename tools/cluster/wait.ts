@@ -4,7 +4,10 @@ import { errorMessage } from '../../src/errors.ts';
 
 const pollIntervalMs = 100;
 
-/** Polls until `probe` returns a value. A probe that throws means "not yet", and its message is reported at the deadline. */
+/**
+ * Polls until `probe` returns a value. A probe that throws means "not yet", and its message is reported at the
+ * deadline.
+ */
 export async function until<T>(what: string, seconds: number, probe: () => Promise<T | undefined>): Promise<T> {
   const deadline = Date.now() + seconds * 1000;
   for (;;) {

@@ -4,7 +4,10 @@ import { parseArgs } from 'node:util';
 import { errorMessage } from '../../src/errors.ts';
 import { buildSite } from '../site/site.ts';
 
-/** The output folder of the documentation site. A relative path starts at the user's folder: npm itself starts commands in the checkout. */
+/**
+ * The output folder of the documentation site. A relative path starts at the user's folder: npm itself starts commands
+ * in the checkout.
+ */
 const folder = resolve(process.env['INIT_CWD'] ?? '.', parseArgsOrExit(process.argv.slice(2)));
 await buildSite(folder);
 console.log(`${folder}/index.html`);

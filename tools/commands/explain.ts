@@ -1,4 +1,5 @@
-// The program behind `npm run explain`: reads a dump and prints what would be done with that cluster, and why. Changes nothing.
+// The program behind `npm run explain`: reads a dump and prints what would be done with that cluster, and why. Changes
+// nothing.
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '../../src/errors.ts';
@@ -21,7 +22,10 @@ function parseDumpOrExit(file: string, text: string) {
   }
 }
 
-/** Reads the file, or standard input for `-`. A relative path starts at the user's folder: npm itself starts commands in the checkout. */
+/**
+ * Reads the file, or standard input for `-`. A relative path starts at the user's folder: npm itself starts commands in
+ * the checkout.
+ */
 function read(file: string): string {
   const path = file === '-' ? 0 : resolve(process.env['INIT_CWD'] ?? '.', file);
   try {

@@ -5,7 +5,10 @@ import { errorMessage } from '../../src/errors.ts';
 import { isPlatform, platforms, releasePlugin } from '../build/plugin.ts';
 
 const { out, only } = parseArgsOrExit(process.argv.slice(2));
-/** The output folder of the plugin's archives. A relative path starts at the user's folder: npm itself starts commands in the checkout. */
+/**
+ * The output folder of the plugin's archives. A relative path starts at the user's folder: npm itself starts commands
+ * in the checkout.
+ */
 const folder = resolve(process.env['INIT_CWD'] ?? '.', out);
 for (const file of await releasePlugin(folder, console.error, only)) console.log(`${folder}/${file}`);
 

@@ -1,4 +1,5 @@
-// The program behind `npm run release`: makes the files of a release in dist/, and pushes image and chart where a registry is named.
+// The program behind `npm run release`: makes the files of a release in dist/, and pushes image and chart where a
+// registry is named.
 import { join } from 'node:path';
 import { errorMessage } from '../../src/errors.ts';
 import { publicRepository } from '../../src/etcd/versions.ts';

@@ -16,7 +16,10 @@ try {
   process.exitCode = 2;
 }
 
-/** Runs each fault schedule of `npm run robustness` as an end-to-end scenario, prints the result, and sets the exit code. */
+/**
+ * Runs each fault schedule of `npm run robustness` as an end-to-end scenario, prints the result, and sets the exit
+ * code.
+ */
 async function runSchedules(schedules: readonly Schedule[]): Promise<void> {
   const scenarios = schedules.map(robustnessScenario);
   const builds = scenarios[0]?.builds ?? [];

@@ -31,7 +31,10 @@ const { steps: chosenSteps, skipped } = await orRefuse(() => prepare(options));
 /** The numbers of passed and failed tests over all steps of `npm test`. */
 const stepCounts = await runSteps(chosenSteps, printLine);
 formatSkipped(skipped).forEach(printLine);
-/** The final numbers of passed and failed tests. In CI a skipped test counts as failed: CI must not pass with fewer tests. */
+/**
+ * The final numbers of passed and failed tests. In CI a skipped test counts as failed: CI must not pass with fewer
+ * tests.
+ */
 const total = { ...stepCounts, failed: stepCounts.failed + (process.env['CI'] === 'true' ? skipped.length : 0) };
 /** With more shards than tests, some have nothing to do. Any other run must pass a test. */
 const isEmptyShard = options.shard !== undefined && skipped.length === 0 && chosenSteps.flat().length === 0;
@@ -46,7 +49,10 @@ function capabilities(): Capabilities {
   return { ...machineCapabilities(), micromamba: hasPrebuilt(), compiled };
 }
 
-/** Selects the tests, and installs or builds what they need before any of them waits with a deadline. Resolves to the steps and the skipped tests. */
+/**
+ * Selects the tests, and installs or builds what they need before any of them waits with a deadline. Resolves to the
+ * steps and the skipped tests.
+ */
 async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: readonly SkippedTest[] }> {
   const machine = capabilities();
   const choice = selectTests(options, await contractTests(), machine);
@@ -75,7 +81,10 @@ async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: r
   return { steps: buildSteps(options, choice, others), skipped: [...choice.skipped, ...skippedVersions] };
 }
 
-/** The steps of `npm test` for the selected tests, in order: checks, mutants, contract tests, end-to-end tests, other Kubernetes versions. */
+/**
+ * The steps of `npm test` for the selected tests, in order: checks, mutants, contract tests, end-to-end tests, other
+ * Kubernetes versions.
+ */
 function buildSteps(options: TestOptions, choice: TestSelection, others: readonly string[]): Steps {
   const mutants: Step = { name: 'mutants', run: () => runMutants({}, printLine) };
   const isChosen = ({ name }: Step) => choice.steps.includes(name);

@@ -36,7 +36,10 @@ export function parseDemoOptions(args: readonly string[]): DemoOptions {
   return { keep, quick, verbose, record, existing: existingImages(values) };
 }
 
-/** Runs `npm run demo` from setup to cleanup. Resolves to the exit code, which is 0 only if no acknowledged write was lost. */
+/**
+ * Runs `npm run demo` from setup to cleanup. Resolves to the exit code, which is 0 only if no acknowledged write was
+ * lost.
+ */
 export async function runDemo(options: DemoOptions, screen: Screen): Promise<number> {
   const interrupted = whenInterrupted();
   const startedAt = performance.now();
@@ -52,7 +55,10 @@ export async function runDemo(options: DemoOptions, screen: Screen): Promise<num
   }
 }
 
-/** Sets up Kubernetes and the operator, runs the demo or its recording in a new namespace, and cleans up unless `--keep` is given. */
+/**
+ * Sets up Kubernetes and the operator, runs the demo or its recording in a new namespace, and cleans up unless `--keep`
+ * is given.
+ */
 async function runInEnv(options: DemoOptions, screen: Screen, interrupted: Promise<never>): Promise<void> {
   await using env = await Promise.race([envFor(options, screen), interrupted]);
   screen.done(`The operator runs, two replicas, after ${screen.seconds().toFixed(1)} s.`);
@@ -129,7 +135,10 @@ Everything that the demo made is removed again. Try next:
   npm run cluster -- up           # a local Kubernetes alone; its --help goes on from there
   npm test                        # the tests`;
 
-/** The help text after `demo --keep`: commands to explore and remove the cluster. `kubectl` is the local cluster's binary; other users have their own. */
+/**
+ * The help text after `demo --keep`: commands to explore and remove the cluster. `kubectl` is the local cluster's
+ * binary; other users have their own.
+ */
 export function keptClusterHelp(namespace: string, kubeconfig: string, kubectl: string | undefined): string {
   const ofOthers = `kubectl delete namespace ${namespace}
   kubectl delete -k manifests    # the operator, and with its kinds every EtcdCluster that is left`;

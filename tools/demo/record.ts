@@ -1,4 +1,5 @@
-// The recording in the quickstart: `kubectl etcdc status`, while a client writes, a volume is lost, and the cluster grows.
+// The recording in the quickstart: `kubectl etcdc status`, while a client writes, a volume is lost, and the cluster
+// grows.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,7 +23,10 @@ const clusterName = 'shop';
 /** The path of the quickstart's animated terminal recording. */
 const recordingFile = 'docs/recording.svg';
 
-/** Records the quickstart's animated SVG: `kubectl etcdc status` while a client writes, a volume is lost, and the cluster grows. */
+/**
+ * Records the quickstart's animated SVG: `kubectl etcdc status` while a client writes, a volume is lost, and the
+ * cluster grows.
+ */
 export async function record(run: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter(`The recording for ${recordingFile}`);
   const { writer } = await createClusterWithWriter(run, clusterName, { size: 3 }, { rate: 200 });
@@ -58,7 +62,10 @@ export async function record(run: ScenarioRun, screen: Screen): Promise<void> {
 /** Colours a text with ANSI codes, also when the output is not a terminal. */
 const paint: Paint = (colour, text) => styleText(colour, text, { validateStream: false });
 
-/** The text of one frame of the quickstart's recording: a title, the output of `kubectl etcdc status`, and the writer's progress. */
+/**
+ * The text of one frame of the quickstart's recording: a title, the output of `kubectl etcdc status`, and the writer's
+ * progress.
+ */
 async function frameText(title: string, found: EtcdCluster, writer: Writer): Promise<string> {
   const written = formatWrites(await writer.attempts());
   const now = Date.now();
@@ -68,7 +75,10 @@ ${status(found, { now, paint })}
 ${paint('bold', 'CLIENT')}  ${written}`;
 }
 
-/** Gives each frame of the recording its duration, 30 seconds in all. The last one stays longer, so that people can read it. */
+/**
+ * Gives each frame of the recording its duration, 30 seconds in all. The last one stays longer, so that people can read
+ * it.
+ */
 function framesOf(texts: readonly string[]): readonly Frame[] {
   const all = 30;
   const last = 5;

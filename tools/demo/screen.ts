@@ -1,5 +1,5 @@
-// The demo's terminal output: chapters, lines with the seconds since their chapter began, and a status line at the bottom that updates in place. Colours,
-// wrapping and the status line only on a TTY; in a file each line is whole.
+// The demo's terminal output: chapters, lines with the seconds since their chapter began, and a status line at the
+// bottom that updates in place. Colours, wrapping and the status line only on a TTY; in a file each line is whole.
 import { styleText } from 'node:util';
 import type { Reason } from '../../src/crd/reasons.ts';
 
@@ -27,7 +27,9 @@ export interface StoryLine {
 
 /** The terminal column where the subject of a demo status line begins: after the time and the member count. */
 const subjectColumn = 18;
-/** The terminal column where the message of a demo status line begins: after the time, the member count and the subject. */
+/**
+ * The terminal column where the message of a demo status line begins: after the time, the member count and the subject.
+ */
 const messageColumn = 41;
 
 /** The subject of a status line that a chapter shows even without `--verbose`. */
@@ -128,7 +130,10 @@ export class Screen {
   }
 }
 
-/** Word-wraps a text to the terminal's width, and indents further lines. Does not wrap if the indent leaves 20 columns or fewer. */
+/**
+ * Word-wraps a text to the terminal's width, and indents further lines. Does not wrap if the indent leaves 20 columns
+ * or fewer.
+ */
 export function wrap(text: string, columns: number, indent: number): string {
   const lines = [''];
   // The first word keeps the spaces before it.

@@ -16,7 +16,10 @@ export function narrate({ api, namespace }: ScenarioRun, screen: Screen): AsyncD
   });
 }
 
-/** Does the work again and again until it is disposed of. The work only shows something, so its failure must not end the demo. */
+/**
+ * Does the work again and again until it is disposed of. The work only shows something, so its failure must not end the
+ * demo.
+ */
 export function repeatInBackground(work: (ended: AbortSignal) => Promise<void>): AsyncDisposable {
   const ended = new AbortController();
   const { signal } = ended;
@@ -38,7 +41,10 @@ export function repeatInBackground(work: (ended: AbortSignal) => Promise<void>):
 /** An EtcdCluster's status that may be incomplete or absent. */
 type Status = Partial<EtcdClusterStatus> | undefined;
 
-/** The demo's output lines for the change between two statuses of an EtcdCluster. None if a person would notice no change. */
+/**
+ * The demo's output lines for the change between two statuses of an EtcdCluster. None if a person would notice no
+ * change.
+ */
 export function linesBetween(
   before: Status = {},
   { plan, leader, membersReady: members = '' }: Status = {},

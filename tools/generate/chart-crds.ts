@@ -1,5 +1,5 @@
-// The charts have each CRD twice: as a template, which Helm upgrades, and in a folder `crds`, which Helm installs before all templates.
-// Why: docs/decisions/0026-crds-in-the-chart.md
+// The charts have each CRD twice: as a template, which Helm upgrades, and in a folder `crds`, which Helm installs
+// before all templates. Why: docs/decisions/0026-crds-in-the-chart.md
 import { group } from '../../src/crd/kinds.ts';
 
 /** The files of one CRD in both charts, by path. `text`: the CRD as YAML. `note`: the first line of each file. */

@@ -1,4 +1,5 @@
-// Two pages of docs: the rules in their order (docs/rules.md), and every reason with an anchor of its own (docs/reasons.md).
+// Two pages of docs: the rules in their order (docs/rules.md), and every reason with an anchor of its own
+// (docs/reasons.md).
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { needs, type Rule } from '../../src/controllers/cluster/gates/rule.ts';
@@ -20,7 +21,10 @@ export function reasonsIn(text: string): readonly string[] {
   return [...new Set(found)].filter((word) => Object.hasOwn(reasons, word));
 }
 
-/** The source file of a reconcile rule, relative to the cluster controller's folder. Throws if no file has the rule's name. */
+/**
+ * The source file of a reconcile rule, relative to the cluster controller's folder. Throws if no file has the rule's
+ * name.
+ */
 function fileOf({ name }: Rule): string {
   const files = readdirSync(join(clusterFolder, 'rules'), { recursive: true, encoding: 'utf8' });
   const file = files.find((each) => basename(each) === `${name}.ts`);

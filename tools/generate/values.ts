@@ -1,4 +1,5 @@
-// The reference of the Helm chart (docs/values.md): each value with its default, and the comment above it in values.yaml.
+// The reference of the Helm chart (docs/values.md): each value with its default, and the comment above it in
+// values.yaml.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -21,7 +22,10 @@ The options of the Helm chart. Set one with \`--set replicas=1\`, or several in 
 ${rowsOf(parse(text), parseValueComments(text)).join('')}`;
 }
 
-/** The comment above each value, by its path. A value that is itself a comment, such as `# clusterRead: true`, has no default. */
+/**
+ * The comment above each value, by its path. A value that is itself a comment, such as `# clusterRead: true`, has no
+ * default.
+ */
 function parseValueComments(text: string): ReadonlyMap<string, string> {
   const comments = new Map<string, string>();
   const path: string[] = [];
@@ -39,7 +43,9 @@ function parseValueComments(text: string): ReadonlyMap<string, string> {
   return comments;
 }
 
-/** The Markdown table rows for the Helm chart's values. A value with fields is one row, unless its fields have comments. */
+/**
+ * The Markdown table rows for the Helm chart's values. A value with fields is one row, unless its fields have comments.
+ */
 function rowsOf(values: object, comments: ReadonlyMap<string, string>): readonly string[] {
   const names = [...comments.keys()];
   const rows = (parent: object, prefix: string): readonly string[] =>

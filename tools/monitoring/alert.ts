@@ -3,7 +3,9 @@
 /** A Prometheus alerting rule with its runbook: meaning, impact, diagnosis and mitigation. */
 export interface Alert {
   readonly name: string;
-  /** critical: wake somebody. warning: can wait until the morning. Alertmanager is mostly set up for these two words. */
+  /**
+   * critical: wake somebody. warning: can wait until the morning. Alertmanager is mostly set up for these two words.
+   */
   readonly severity: 'critical' | 'warning';
   readonly expr: string;
   readonly for: string;

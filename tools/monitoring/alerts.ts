@@ -1,7 +1,10 @@
 // The alerts, each with its runbook: the only source of the rules for Prometheus and of docs/alerts.md.
 import type { Alert } from './alert.ts';
 
-/** PromQL for a metric by etcd cluster. Pod labels are left out, so that an alert continues when its namespace moves to another operator replica. */
+/**
+ * PromQL for a metric by etcd cluster. Pod labels are left out, so that an alert continues when its namespace moves to
+ * another operator replica.
+ */
 const clusterMetric = (metric: string): string => `max by (namespace, name) (etcd_operator_cluster_${metric})`;
 
 /** PromQL that selects the etcd clusters that are scaled to zero members. */
@@ -10,7 +13,10 @@ const hibernated = `${clusterMetric('wanted_members')} == 0`;
 const pausedOrDeleted = clusterMetric('status{phase=~"Paused|Deleting"}');
 /** PromQL that selects the etcd clusters that are being deleted. */
 const deleted = clusterMetric('status{phase="Deleting"}');
-/** PromQL that selects standby clusters that copy or follow their source. Not during a switch: then the source accepts no writes either. */
+/**
+ * PromQL that selects standby clusters that copy or follow their source. Not during a switch: then the source accepts
+ * no writes either.
+ */
 const followingStandby = clusterMetric('standby{phase=~"Copying|Following"}');
 /** PromQL that selects the etcd clusters whose condition Available is True. */
 const acceptsWrites = clusterMetric('condition{type="Available", status="True"}');
@@ -72,7 +78,10 @@ const availabilityAlerts: readonly Alert[] = [
   },
 ];
 
-/** PromQL for the number of unhealthy voters in each etcd cluster that accepts writes and is neither paused nor being deleted. */
+/**
+ * PromQL for the number of unhealthy voters in each etcd cluster that accepts writes and is neither paused nor being
+ * deleted.
+ */
 const membersDown = `sum by (namespace, name) (etcd_operator_cluster_members{role="voter", healthy="false"}) > 0
   and ${acceptsWrites}
   unless ${pausedOrDeleted}`;
@@ -119,7 +128,10 @@ const memberAlerts: readonly Alert[] = [
   },
 ];
 
-/** The alerts for an etcd cluster that makes no progress: it needs a person, a change takes long, a standby lags, or it stays paused. */
+/**
+ * The alerts for an etcd cluster that makes no progress: it needs a person, a change takes long, a standby lags, or it
+ * stays paused.
+ */
 const changeAlerts: readonly Alert[] = [
   {
     name: 'EtcdClusterActionNeeded',

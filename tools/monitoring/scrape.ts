@@ -1,4 +1,5 @@
-// The scrape configuration for a Prometheus without the Prometheus operator. It selects and names the same Pods as the monitors.
+// The scrape configuration for a Prometheus without the Prometheus operator. It selects and names the same Pods as the
+// monitors.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';

@@ -1,5 +1,6 @@
 // @ts-check
-// The script `prepare`, which is the only one that npm runs both for `npm pack` and for a git URL. Plain JavaScript, for the Node of npm.
+// The script `prepare`, which is the only one that npm runs both for `npm pack` and for a git URL. Plain JavaScript,
+// for the Node of npm.
 import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkout } from '../build/catalog.mjs';
@@ -23,8 +24,9 @@ if (!onlyInstalls) {
 }
 
 /**
- * With --global and a git URL, npm replaces the folder of the package with a link to its temporary clone, and later deletes the clone.
- * Libraries in that folder would be lost, too. But npm unpacks them only after a package with `bundleDependencies`, so package.json names one.
+ * With --global and a git URL, npm replaces the folder of the package with a link to its temporary clone, and later
+ * deletes the clone. Libraries in that folder would be lost, too. But npm unpacks them only after a package with
+ * `bundleDependencies`, so package.json names one.
  */
 function unlinkClone() {
   const modules = process.platform === 'win32' ? 'node_modules' : 'lib/node_modules';

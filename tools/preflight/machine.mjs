@@ -14,7 +14,8 @@ import { onPath } from './path.mjs';
 import { Refusal } from './refusal.mjs';
 
 /**
- * Throws a Refusal if the machine lacks something. Changes nothing on it. Returns the step that installs the missing Debian packages.
+ * Throws a Refusal if the machine lacks something. Changes nothing on it. Returns the step that installs the missing
+ * Debian packages.
  * @param {import('./needs.mjs').Needs} needs
  * @param {import('../help.mjs').Command} command
  */

@@ -12,7 +12,10 @@ import { Refusal } from './refusal.mjs';
  * @typedef {{ packages?: Record<string, { version?: string, optional?: boolean }> }} Lockfile
  */
 
-/** Overrides the options that an npm which started us passes on, such as those of `npm install --global` or `npm pack --dry-run`. */
+/**
+ * Overrides the options that an npm which started us passes on, such as those of `npm install --global` or
+ * `npm pack --dry-run`.
+ */
 const localInstallFlags = ['--no-global', '--location=project', '--no-dry-run', '--include=dev'];
 
 export function installModules() {

@@ -83,7 +83,8 @@ export function runNode(args) {
 }
 
 /**
- * Returns if this process has a Node that is new enough, and the flags. Otherwise its program runs again with both, and this process ends.
+ * Returns if this process has a Node that is new enough, and the flags. Otherwise its program runs again with both, and
+ * this process ends.
  * @param {readonly string[]} flags
  */
 export async function rerunWithNewNode(flags = []) {

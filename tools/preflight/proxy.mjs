@@ -1,5 +1,6 @@
 // @ts-check
-// Makes Node use the proxy of the environment. Unlike npm, Go and Docker, Node ignores it unless a variable is set at its start.
+// Makes Node use the proxy of the environment. Unlike npm, Go and Docker, Node ignores it unless a variable is set at
+// its start.
 import { Refusal } from './refusal.mjs';
 
 const proxyVariables = ['http_proxy', 'HTTP_PROXY', 'https_proxy', 'HTTPS_PROXY'];
@@ -22,7 +23,8 @@ export function proxyEnvironment(env) {
 }
 
 /**
- * Adds the loopback hosts to NO_PROXY: a proxy cannot reach a registry on this machine. Node understands `*` only as the whole list.
+ * Adds the loopback hosts to NO_PROXY: a proxy cannot reach a registry on this machine. Node understands `*` only as
+ * the whole list.
  * @param {string} hosts
  */
 function withLoopback(hosts) {
@@ -30,7 +32,8 @@ function withLoopback(hosts) {
 }
 
 /**
- * Other tools accept host:port, but Node does not start with it. The error leaves out the value, which can have a password.
+ * Other tools accept host:port, but Node does not start with it. The error leaves out the value, which can have a
+ * password.
  * @param {string} name
  * @param {string} value
  */

@@ -9,7 +9,10 @@ import { messageOf, pullManifest } from './pull.ts';
 import { parseImageReference } from './reference.ts';
 import { verifyDigest, type ImageSource } from './registry.ts';
 
-/** The opened base image of the operator's image: its name, digest and multi-platform index, and where its blobs are read from. */
+/**
+ * The opened base image of the operator's image: its name, digest and multi-platform index, and where its blobs are
+ * read from.
+ */
 export interface BaseImageSource {
   readonly name: string;
   readonly digest: string;
@@ -81,7 +84,10 @@ export async function readBaseImage(
   };
 }
 
-/** Finds the image manifest for Linux on the given architecture. Recursive: the index of an OCI layout can name another index. */
+/**
+ * Finds the image manifest for Linux on the given architecture. Recursive: the index of an OCI layout can name another
+ * index.
+ */
 async function findPlatformManifest(
   source: ImageSource,
   index: Content,

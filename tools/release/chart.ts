@@ -1,4 +1,5 @@
-// The charts as Helm packages them, and as they lie in a registry. The operator's chart names the image of this release.
+// The charts as Helm packages them, and as they lie in a registry. The operator's chart names the image of this
+// release.
 import { readdir, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -18,7 +19,10 @@ export interface ReleasedImage {
   readonly digest?: string | undefined;
 }
 
-/** The operator's chart as an OCI artifact, whose one layer is the file that `helm install` takes. `github`: OWNER/NAME of the publishing repository. */
+/**
+ * The operator's chart as an OCI artifact, whose one layer is the file that `helm install` takes. `github`: OWNER/NAME
+ * of the publishing repository.
+ */
 export async function packagedChart(image: ReleasedImage, github?: string): Promise<Artifact> {
   const texts = await readChartFiles('etcd-operator');
   texts.set('values.yaml', withImage(texts.get('values.yaml') ?? '', image));

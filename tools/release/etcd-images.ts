@@ -5,7 +5,10 @@ import type { Platform } from './base.ts';
 import { messageOf, pullManifest } from './pull.ts';
 import { parseImageReference } from './reference.ts';
 
-/** Throws unless the etcd image of each minor's newest patch is published: the default version is one of them, and an upgrade passes the others. */
+/**
+ * Throws unless the etcd image of each minor's newest patch is published: the default version is one of them, and an
+ * upgrade passes the others.
+ */
 export async function verifyEtcdImages(repository: string, report: Report): Promise<void> {
   const faults: string[] = [];
   for (const [minor, { newest }] of Object.entries(minors)) {

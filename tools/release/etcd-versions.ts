@@ -20,7 +20,10 @@ export interface Proposal {
   readonly preReleases: readonly string[];
 }
 
-/** Compares the known etcd versions with the published ones. `table`: the newest known patch of each minor. `tags`: as Go lists them, such as v3.6.1. */
+/**
+ * Compares the known etcd versions with the published ones. `table`: the newest known patch of each minor. `tags`: as
+ * Go lists them, such as v3.6.1.
+ */
 export function proposeVersions(table: readonly string[], tags: readonly string[]): Proposal {
   const versions = tags.map((tag) => tag.replace(/^v/, ''));
   const releases = versions.filter((version) => parseVersion(version) !== undefined).sort(compareVersionStrings);
@@ -56,7 +59,9 @@ type RowWithNewerPatch = MinorVersionRow & { readonly published: string };
 const hasNewer = (row: MinorVersionRow): row is RowWithNewerPatch =>
   row.published !== undefined && !isVersionAtLeast(row.known, row.published);
 
-/** The text in the column "proposed" for a minor version of etcd: the newer patch, "no change", or why it is unknown. */
+/**
+ * The text in the column "proposed" for a minor version of etcd: the newer patch, "no change", or why it is unknown.
+ */
 function proposedFor({ known, published }: MinorVersionRow): string {
   if (published === undefined) return "unknown: Go lists no release of this minor. Look at etcd's own list of releases";
   if (published === known) return 'no change';

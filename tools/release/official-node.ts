@@ -28,7 +28,10 @@ export async function verifyPluginNodes(report: Report): Promise<void> {
   }
 }
 
-/** The official Node.js download for a platform, in the version that tools/plugin pins. Throws if its checksum is not pinned. */
+/**
+ * The official Node.js download for a platform, in the version that tools/plugin pins. Throws if its checksum is not
+ * pinned.
+ */
 export async function officialFile(name: PlatformName): Promise<OfficialFile> {
   const { os, cpu, node } = platforms[name];
   const { optionalDependencies }: { optionalDependencies: Readonly<Record<string, string>> } = JSON.parse(
@@ -50,7 +53,10 @@ export async function verifyNode(program: string, official: OfficialFile, site: 
     throw new Error(`${program} differs from the Node of ${site}/${official.path}. Do not release this plugin`);
 }
 
-/** Downloads and verifies an official Node.js archive, and returns the SHA-256 of its binary. For Linux and macOS, only the archive's is published. */
+/**
+ * Downloads and verifies an official Node.js archive, and returns the SHA-256 of its binary. For Linux and macOS, only
+ * the archive's is published.
+ */
 async function checksumInArchive({ path, sha256 }: OfficialFile, site: string): Promise<string> {
   const archive = await download(`${site}/${path}`);
   if (sha256Of(archive) !== sha256) throw new Error(`${site}/${path} does not have the checksum in ${checksumsFile}`);

@@ -1,4 +1,5 @@
-// Pushes the image and the charts of a release. It imports no npm package, so the job with the credentials installs none.
+// Pushes the image and the charts of a release. It imports no npm package, so the job with the credentials installs
+// none.
 import { operatorVersion } from '../../src/version.ts';
 import type { Report } from '../build/binaries.ts';
 import type { Artifact, Content } from '../build/oci.ts';
@@ -18,7 +19,10 @@ export interface Publication {
 /** The reference `repository@digest` of a released image or chart. */
 export const nameWithDigest = ({ name, root }: Publication): string => `${name}@${root.digest}`;
 
-/** Pushes a release's image and charts. Sets the tags only after all uploads, so that a failed upload leaves no partial release under the version. */
+/**
+ * Pushes a release's image and charts. Sets the tags only after all uploads, so that a failed upload leaves no partial
+ * release under the version.
+ */
 export async function publish(publications: readonly Publication[], plainHttp: boolean, report: Report): Promise<void> {
   const uploaded = new Map<Repository, Content>();
   for (const { name, root, artifacts } of publications) {

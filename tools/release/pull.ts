@@ -6,8 +6,8 @@ import type { ImageReference } from './reference.ts';
 import { Repository } from './registry.ts';
 
 /**
- * Fetches an image's manifest, and returns it with the repository's client. A credential helper fails when nobody is logged in,
- * so the pull then continues without a login. The helper's error is reported only if the pull fails, too.
+ * Fetches an image's manifest, and returns it with the repository's client. A credential helper fails when nobody is
+ * logged in, so the pull then continues without a login. The helper's error is reported only if the pull fails, too.
  */
 export async function pullManifest(
   reference: ImageReference,

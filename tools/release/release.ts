@@ -1,4 +1,5 @@
-// Makes all files of a release, without a container engine, and pushes the image and the charts where a registry is named.
+// Makes all files of a release, without a container engine, and pushes the image and the charts where a registry is
+// named.
 import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -16,7 +17,9 @@ import { nameWithDigest, publish, type Publication } from './publish.ts';
 import { billOfMaterials } from './sbom.ts';
 import { stagedFolder, writeStaged } from './staged.ts';
 
-/** How a release is built and where it is pushed: registry, base image, architectures, and whether it has the plugin. */
+/**
+ * How a release is built and where it is pushed: registry, base image, architectures, and whether it has the plugin.
+ */
 export interface ReleaseOptions {
   /** A registry with an optional path, such as registry.example.com/team. Absent: the image goes into archives. */
   readonly push?: string | undefined;
@@ -36,8 +39,8 @@ export interface ReleaseOptions {
 type Files = Readonly<Record<string, string | readonly Buffer[]>>;
 
 /**
- * Builds all files of a release into the folder, which it replaces, and only then pushes the image and charts if a registry is
- * named. `writePlugin` adds the archives of the kubectl plugin. Resolves to what was pushed, by digest.
+ * Builds all files of a release into the folder, which it replaces, and only then pushes the image and charts if a
+ * registry is named. `writePlugin` adds the archives of the kubectl plugin. Resolves to what was pushed, by digest.
  */
 export async function makeRelease(
   folder: string,
@@ -106,7 +109,10 @@ async function writeFiles(folder: string, files: Files): Promise<void> {
   for (const [file, content] of Object.entries(files)) await writeFile(join(folder, file), content);
 }
 
-/** Writes a release's SHA256SUMS. For a GitHub release with the plugin, also the krew manifest, which has the plugin's checksums. */
+/**
+ * Writes a release's SHA256SUMS. For a GitHub release with the plugin, also the krew manifest, which has the plugin's
+ * checksums.
+ */
 async function writeChecksums(folder: string, options: ReleaseOptions): Promise<void> {
   const sums = await checksums(folder);
   if (options.github !== undefined && options.noPlugin !== true) {
@@ -119,7 +125,10 @@ async function writeChecksums(folder: string, options: ReleaseOptions): Promise<
   await writeFile(join(folder, 'SHA256SUMS'), linesOf(lines));
 }
 
-/** The operator's image as tar archives, for nodes without a registry. One for each architecture, because Docker reads only such archives. */
+/**
+ * The operator's image as tar archives, for nodes without a registry. One for each architecture, because Docker reads
+ * only such archives.
+ */
 function imageArchivesOf({ images }: MultiPlatformImage, { repository, tag = operatorVersion }: ReleasedImage): Files {
   const name = `${repository}:${tag}`;
   return Object.fromEntries(

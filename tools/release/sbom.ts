@@ -1,4 +1,5 @@
-// The bill of materials of the image, in the format of CycloneDX: what npm knows of the packages in the bundle, and the base image.
+// The bill of materials of the image, in the format of CycloneDX: what npm knows of the packages in the bundle, and the
+// base image.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkout } from '../build/catalog.mjs';
@@ -42,10 +43,16 @@ async function idOf(folder: string): Promise<string> {
   return `${manifest.name}@${manifest.version}`;
 }
 
-/** Marks an SBOM component as required. The agent's libraries are `devDependencies`, which npm marks as optional, but the image needs them. */
+/**
+ * Marks an SBOM component as required. The agent's libraries are `devDependencies`, which npm marks as optional, but
+ * the image needs them.
+ */
 const asRequired = (component: Component): Component => ({ ...component, scope: 'required', properties: [] });
 
-/** Reduces npm's SBOM to the bundled packages, adds the base image, and drops what differs between runs: a time, a random number, the folder's name. */
+/**
+ * Reduces npm's SBOM to the bundled packages, adds the base image, and drops what differs between runs: a time, a
+ * random number, the folder's name.
+ */
 export function restrictToBundle(bill: Sbom, packages: readonly string[], { name, digest }: BaseImage): Sbom {
   const { component } = bill.metadata;
   const included = new Set([component['bom-ref'], ...packages]);

@@ -6,7 +6,10 @@ import { ociLayoutSource } from './base.ts';
 import type { Publication } from './publish.ts';
 import type { ImageSource } from './registry.ts';
 
-/** The OCI repositories of a release's image and charts, in the order of digests.txt, which the release workflow relies on. */
+/**
+ * The OCI repositories of a release's image and charts, in the order of digests.txt, which the release workflow relies
+ * on.
+ */
 const repositories = ['etcd-operator', 'charts/etcd-operator', 'charts/etcd-operator-crds'];
 
 /** The folder of a release that holds its image and charts until another job pushes them. */
@@ -24,8 +27,8 @@ export async function writeStaged(release: string, publications: readonly Public
 }
 
 /**
- * Reads a staged release's image and charts from disk, and checks each digest. The caller names the registry: digests.txt comes
- * from the build, and must not decide what else gets pushed or signed.
+ * Reads a staged release's image and charts from disk, and checks each digest. The caller names the registry:
+ * digests.txt comes from the build, and must not decide what else gets pushed or signed.
  */
 export async function readStaged(release: string, registry: string): Promise<readonly Publication[]> {
   const text = await readFile(join(release, 'digests.txt'), 'utf8');

@@ -1,4 +1,5 @@
-// The documents as a website. VitePress builds it from copies of the pages, and of each file or folder that a page links to.
+// The documents as a website. VitePress builds it from copies of the pages, and of each file or folder that a page
+// links to.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
@@ -7,7 +8,10 @@ import { basename, dirname, extname, join, relative } from 'node:path';
 import { checkout } from '../build/catalog.mjs';
 import { pinnedPackages } from '../build/pinned-packages.ts';
 
-/** Builds the documentation website into the folder. Other files there stay: VitePress would delete them, so it builds somewhere else. */
+/**
+ * Builds the documentation website into the folder. Other files there stay: VitePress would delete them, so it builds
+ * somewhere else.
+ */
 export async function buildSite(folder: string): Promise<void> {
   const modules = await pinnedPackages('site');
   const root = await mkdtemp(join(tmpdir(), 'etcd-operator-site-'));
@@ -30,7 +34,10 @@ export async function buildSite(folder: string): Promise<void> {
   }
 }
 
-/** The source files of the documentation website, by path. Follows the links from page to page, and throws if one leads to no file. */
+/**
+ * The source files of the documentation website, by path. Follows the links from page to page, and throws if one leads
+ * to no file.
+ */
 export function siteSources(): ReadonlyMap<string, string | Buffer> {
   const files = new Map<string, string | Buffer>();
   // The loop also visits what is added meanwhile.
@@ -53,7 +60,10 @@ export function siteSources(): ReadonlyMap<string, string | Buffer> {
   return files;
 }
 
-/** The website's Markdown for a page, or for a folder a list of its files. Removes HTML comments, because VitePress would show them. */
+/**
+ * The website's Markdown for a page, or for a folder a list of its files. Removes HTML comments, because VitePress
+ * would show them.
+ */
 function markdownOf(path: string): string {
   if (!isFolder(path)) return readFileSync(join(checkout, path), 'utf8').replaceAll(/^<!--[^]*?-->/gm, '');
   const names = readdirSync(join(checkout, path)).sort();

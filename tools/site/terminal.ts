@@ -1,5 +1,5 @@
-// The output of a terminal as a picture, with the colours that Node's `styleText` writes. The background is dark, so the picture fits
-// light and dark pages. Pure.
+// The output of a terminal as a picture, with the colours that Node's `styleText` writes. The background is dark, so
+// the picture fits light and dark pages. Pure.
 
 /** One frame of a terminal animation: its text, and for how many seconds it shows. */
 export interface Frame {
@@ -32,7 +32,10 @@ export function renderSvg(text: string): string {
   return svg(height, '', linesOf(text));
 }
 
-/** Renders terminal frames as an animated SVG: they are stacked, and CSS moves them up one at a time. It needs no script, so it also works on GitHub. */
+/**
+ * Renders terminal frames as an animated SVG: they are stacked, and CSS moves them up one at a time. It needs no
+ * script, so it also works on GitHub.
+ */
 export function renderAnimatedSvg(frames: readonly Frame[]): string {
   const height = heightOf(frames.map(({ text }) => text));
   const total = frames.reduce((sum, { seconds }) => sum + seconds, 0);

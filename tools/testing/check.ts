@@ -10,8 +10,8 @@ import type { Step, StepResult, Steps } from './stage.ts';
 const rewriteHint = 'To rewrite what can be: npm run check -- --write';
 
 /**
- * The steps of `npm run check`. With `write`, bad formatting and outdated files are rewritten first. Else nothing waits for the formatter, which takes
- * one core.
+ * The steps of `npm run check`. With `write`, bad formatting and outdated files are rewritten first. Else nothing waits
+ * for the formatter, which takes one core.
  */
 export function checkSteps(write: boolean): Steps {
   const generated: Step = { name: 'generated', run: () => checkGenerated(write) };
@@ -24,7 +24,10 @@ export function checkSteps(write: boolean): Steps {
   return write ? [generated, ...others] : [generated, others];
 }
 
-/** Runs the unit and simulation tests. With `write`, it updates snapshots and the golden files in test/fixtures, which only a test run can produce. */
+/**
+ * Runs the unit and simulation tests. With `write`, it updates snapshots and the golden files in test/fixtures, which
+ * only a test run can produce.
+ */
 function runUnit(write: boolean): Promise<StepResult> {
   const tests = ['test/unit/', 'test/simulation/'];
   return write ? runJest(tests, ['--updateSnapshot'], { UPDATE_GOLDEN: '1' }) : runJest(tests, ['--ci']);

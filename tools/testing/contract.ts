@@ -39,7 +39,10 @@ const parseTagList = (comment: string, tag: string): readonly string[] =>
 /** Whether a word is a machine requirement that a test may declare, such as `root` or `go`. */
 const isRequirement = (word: string): word is Requirement => requirements.some((known) => known === word);
 
-/** Reads `@level core`, `@builds etcd-3.6, helm`, `@needs root, go` and `@once`. Throws where the level is missing, or a name is unknown. */
+/**
+ * Reads `@level core`, `@builds etcd-3.6, helm`, `@needs root, go` and `@once`. Throws where the level is missing, or a
+ * name is unknown.
+ */
 export function parseTestTags(source: string, file: string): Omit<ContractTest, 'file'> {
   const comment = /^\/\*\*[^]*?\*\//.exec(source)?.[0] ?? '';
   const level = testLevels.find((known) => known === parseTagList(comment, 'level').join());

@@ -1,4 +1,5 @@
-// The end-to-end stage: starts the test environments, runs the scenarios in their groups, and reports a line for each and the count.
+// The end-to-end stage: starts the test environments, runs the scenarios in their groups, and reports a line for each
+// and the count.
 import { scenarioAttemptOn } from '../../test/support/e2e/attempt.ts';
 import { createThrottle } from '../../test/support/e2e/throttle.ts';
 import { namespacedFirst, runScenarios, disruptiveFirst, type ScenarioVerdict } from '../../test/support/e2e/runner.ts';
@@ -57,7 +58,10 @@ export function e2eResult(
   };
 }
 
-/** Runs the scenarios on clusters side by side: one that mostly waits leaves the machine to the other. Each takes the next waiting scenario. */
+/**
+ * Runs the scenarios on clusters side by side: one that mostly waits leaves the machine to the other. Each takes the
+ * next waiting scenario.
+ */
 async function runOnClusters(
   options: TestOptions,
   batch: Batch,

@@ -11,14 +11,20 @@ export interface MutantOptions {
   readonly only?: string | undefined;
 }
 
-/** The result of simulating a mutant or the real rules: whether it went as expected, a summary, and the number of states explored. */
+/**
+ * The result of simulating a mutant or the real rules: whether it went as expected, a summary, and the number of states
+ * explored.
+ */
 interface MutationResult {
   readonly isRight: boolean;
   readonly summary: string;
   readonly worlds: number;
 }
 
-/** Runs the mutation tests: in simulated clusters, the real rules must violate no invariant, and each deliberately broken version must violate one. */
+/**
+ * Runs the mutation tests: in simulated clusters, the real rules must violate no invariant, and each deliberately
+ * broken version must violate one.
+ */
 export async function runMutants({ only = '' }: MutantOptions, log: (line: string) => void): Promise<StepResult> {
   const chosen = allMutants.filter(({ breaks }) => breaks.includes(only));
   const places = [...new Set(chosen.map((mutant) => mutant.in))];

@@ -8,7 +8,10 @@ import { checkout } from '../build/catalog.mjs';
 import type { StepResult } from './stage.ts';
 import { countOfJest, failedJestFiles, failedJestTests, type JestResult } from './tally.ts';
 
-/** Runs a tool from node_modules as a check step. Passes when it exits with 0; its output is reported only when it does not. */
+/**
+ * Runs a tool from node_modules as a check step. Passes when it exits with 0; its output is reported only when it does
+ * not.
+ */
 export async function runProgram(script: string, args: readonly string[], advice: string): Promise<StepResult> {
   const child = spawn(process.execPath, [join(checkout, 'node_modules', script), ...args], {
     cwd: checkout,

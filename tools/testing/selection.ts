@@ -107,13 +107,19 @@ function skippedOn(machine: Capabilities, tests: readonly ContractTest[], local:
   });
 }
 
-/** The names of the contract tests and scenarios that need a local cluster's nodes, and so cannot run on an existing cluster. */
+/**
+ * The names of the contract tests and scenarios that need a local cluster's nodes, and so cannot run on an existing
+ * cluster.
+ */
 const needingNodes = (tests: readonly ContractTest[], found: readonly Scenario[]): readonly string[] => [
   ...filesOf(tests.filter(startsNodes)),
   ...found.filter(({ group, onlyLocal }) => group === 'nodes' || onlyLocal).map(({ name }) => name),
 ];
 
-/** The versions of Kubernetes for contract tests, besides the one that runs all tests: the oldest with `--extended`, and all with `--all`. */
+/**
+ * The versions of Kubernetes for contract tests, besides the one that runs all tests: the oldest with `--extended`, and
+ * all with `--all`.
+ */
 export function otherKubernetesVersions({ extended, all }: TestOptions, chosen: string): readonly string[] {
   const wanted = all === true ? kubernetesVersions : kubernetesVersions.slice(0, extended === true ? 1 : 0);
   return wanted.filter((version) => version !== chosen);

@@ -21,7 +21,10 @@ export interface StepResult extends TestCount {
 /** The steps of a check or test run, in order. Those in a nested list run concurrently. */
 export type Steps = readonly (Step | readonly Step[])[];
 
-/** Runs steps one after another, also after one that failed; a step that throws has failed. Tells each one's time, and all again at the end. */
+/**
+ * Runs steps one after another, also after one that failed; a step that throws has failed. Tells each one's time, and
+ * all again at the end.
+ */
 export async function runSteps(steps: Steps, log: (line: string) => void): Promise<TestCount & { rerun: string[] }> {
   const results: ReportedResult[] = [];
   for (const group of steps) results.push(...(await Promise.all([group].flat().map((step) => runStep(step, log)))));

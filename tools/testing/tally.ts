@@ -1,4 +1,5 @@
-// Counts what passed and failed over all stages of a run, and formats it. The last line is for machines as well: `N passed, N failed`.
+// Counts what passed and failed over all stages of a run, and formats it. The last line is for machines as well:
+// `N passed, N failed`.
 
 /** The numbers of passed and failed tests. */
 export interface TestCount {
@@ -38,7 +39,9 @@ export interface JestResult {
   }[];
 }
 
-/** Counts Jest's results. A skipped test proves nothing, so it counts as failed; so does a file that could not be run. */
+/**
+ * Counts Jest's results. A skipped test proves nothing, so it counts as failed; so does a file that could not be run.
+ */
 export function countOfJest(result: JestResult): TestCount {
   const { numFailedTests, numPendingTests, numTodoTests, numRuntimeErrorTestSuites } = result;
   return {

@@ -1,4 +1,5 @@
-// The task `Check`: writes for some time, measures, and then looks for each acknowledged write at each voter. The operator deletes the keys.
+// The task `Check`: writes for some time, measures, and then looks for each acknowledged write at each voter. The
+// operator deletes the keys.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { create, toBinary } from '@bufbuild/protobuf';
@@ -127,7 +128,8 @@ async function findLostWrites(
 }
 
 /**
- * Gets /metrics at the client port, so a NetworkPolicy that lets clients in need not open another one. Empty without an answer: only figures are missing then.
+ * Gets /metrics at the client port, so a NetworkPolicy that lets clients in need not open another one. Empty without an
+ * answer: only figures are missing then.
  */
 const fetchMetrics = ({ at, identity }: MemberAccess): Promise<string> =>
   fetchPage({ at, port: clientPort, path: '/metrics', identity }, 3_000).catch(() => '');

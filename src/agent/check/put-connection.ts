@@ -1,5 +1,5 @@
-// A connection for puts to one member, which comes back by itself. It speaks gRPC by hand: grpc-js needs three times the CPU, and waits a second
-// before it connects again. A test would then blame etcd for the slowness of its client.
+// A connection for puts to one member, which comes back by itself. It speaks gRPC by hand: grpc-js needs three times
+// the CPU, and waits a second before it connects again. A test would then blame etcd for the slowness of its client.
 import { once } from 'node:events';
 import { connect, type ClientHttp2Session, type ClientHttp2Stream, type OutgoingHttpHeaders } from 'node:http2';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -63,7 +63,9 @@ export class PutConnection implements Disposable {
     return this.#open !== undefined;
   }
 
-  /** `request`: a PutRequest. Resolves to the PutResponse, or to undefined if the member has not acknowledged the write. */
+  /**
+   * `request`: a PutRequest. Resolves to the PutResponse, or to undefined if the member has not acknowledged the write.
+   */
   put(request: Uint8Array): Promise<Buffer | undefined> {
     const open = this.#open;
     const stream = open && startGrpcStream(open.session, 'KV/Put', open.token);
@@ -95,7 +97,10 @@ export class PutConnection implements Disposable {
     }
   }
 
-  /** Connects, and resolves when the session must be replaced. The session outlives this, until its calls have their answers. */
+  /**
+   * Connects, and resolves when the session must be replaced. The session outlives this, until its calls have their
+   * answers.
+   */
   async #runSession(): Promise<void> {
     // A member accepts connections before it serves.
     const token = await withMemberConnection(this.#access, 3_000, async (call) => {

@@ -2,7 +2,10 @@
 import { metricSamples, metricValue } from '../../values/prometheus.ts';
 import type { WriteStatistics } from '../protocol/check-task.ts';
 
-/** When each write was sent and acknowledged, in milliseconds since the first was due. Write n is due at n times the interval. */
+/**
+ * When each write was sent and acknowledged, in milliseconds since the first was due. Write n is due at n times the
+ * interval.
+ */
 export interface WriteTimings {
   readonly intervalMs: number;
   readonly sent: Float64Array;
@@ -57,6 +60,9 @@ export function p99Between(before: string, after: string, histogram: string): nu
   return all <= 0 || bucket === undefined ? undefined : roundToTenths(Number(bucket.end) * 1000);
 }
 
-/** Parses the buckets of one histogram from a Prometheus metrics page, as pairs of upper bound (`le`) and cumulative count. */
+/**
+ * Parses the buckets of one histogram from a Prometheus metrics page, as pairs of upper bound (`le`) and cumulative
+ * count.
+ */
 const parseHistogramBuckets = (page: string, histogram: string): readonly (readonly [string, number])[] =>
   metricSamples(page, `${histogram}_bucket`).map(({ labels, value }) => [labels['le'] ?? '', value]);

@@ -1,4 +1,5 @@
-// Takes the one database out of a tar or zip archive, as k0s, k3s and RKE2 make them. Names in an archive never become paths.
+// Takes the one database out of a tar or zip archive, as k0s, k3s and RKE2 make them. Names in an archive never become
+// paths.
 // Danger avoided: an archive fills the volume, or a restore picks one of several snapshots.
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,7 +13,10 @@ import { AgentError, DatabaseTooLargeError } from '../failure.ts';
 import { isDatabase, peek, type ByteStream } from './file-type.ts';
 import { failIfDiskFull } from './restored-volume.ts';
 
-/** Where an archive with a database is unpacked, and its size limit: the restore's work folder, and the member's quota in bytes. */
+/**
+ * Where an archive with a database is unpacked, and its size limit: the restore's work folder, and the member's quota
+ * in bytes.
+ */
 export interface ArchiveSpace {
   readonly folder: string;
   readonly quota: number;
@@ -43,7 +47,10 @@ export const databaseInTar = (archive: ByteStream, { quota }: ArchiveSpace): Byt
 export const databaseInZip = (archive: ByteStream, space: ArchiveSpace): ByteStream =>
   extractOnlyDatabase(zipEntries(archive, space), space.quota);
 
-/** Yields the bytes of the one bbolt database among an archive's entries. Throws if there is none, or several, or if it is too large. */
+/**
+ * Yields the bytes of the one bbolt database among an archive's entries. Throws if there is none, or several, or if it
+ * is too large.
+ */
 async function* extractOnlyDatabase(entries: AsyncIterable<ArchiveEntry>, quota: number): ByteStream {
   let found: string | undefined;
   const others = { count: 0, bytes: 0 };
@@ -87,7 +94,10 @@ async function* tarEntries(archive: ByteStream): AsyncGenerator<ArchiveEntry> {
   }
 }
 
-/** Yields the files of a zip archive. Saves it to the volume first, because its index is at its end, and k3s writes no sizes before the data. */
+/**
+ * Yields the files of a zip archive. Saves it to the volume first, because its index is at its end, and k3s writes no
+ * sizes before the data.
+ */
 async function* zipEntries(archive: ByteStream, { folder, quota }: ArchiveSpace): AsyncGenerator<ArchiveEntry> {
   const path = join(folder, 'archive.zip');
   try {
@@ -113,7 +123,10 @@ async function* upToSize(content: ByteStream, maxBytes: number): ByteStream {
   }
 }
 
-/** Passes a zip entry through, and throws if its CRC-32 is wrong. The library checks no CRC, and a member's file has no digest of its own. */
+/**
+ * Passes a zip entry through, and throws if its CRC-32 is wrong. The library checks no CRC, and a member's file has no
+ * digest of its own.
+ */
 async function* withCRCCheck(content: ByteStream, expected: number): ByteStream {
   let sum = 0;
   for await (const chunk of content) {

@@ -1,5 +1,6 @@
-// The file format of bbolt, the database of etcd. A file consists of pages. A page has a header, then its elements, and then their keys and
-// values. A branch page lists other pages. A leaf page lists keys, or buckets. A small bucket stands inside the page that lists it.
+// The file format of bbolt, the database of etcd. A file consists of pages. A page has a header, then its elements, and
+// then their keys and values. A branch page lists other pages. A leaf page lists keys, or buckets. A small bucket
+// stands inside the page that lists it.
 
 /** Says why the content of a database file cannot be used, as a clause for people. */
 export class DatabaseFileError extends Error {
@@ -17,14 +18,20 @@ export interface BoltMeta {
   readonly pages: number;
   /** The page that lists the buckets. */
   readonly root: number;
-  /** The ID of the last write transaction. The first two pages have a copy of this record each, and are written alternately. */
+  /**
+   * The ID of the last write transaction. The first two pages have a copy of this record each, and are written
+   * alternately.
+   */
   readonly write: number;
 }
 
 /** How many bytes at the start of a bbolt meta page are needed to parse it. */
 export const metaBytes = 80;
 
-/** Parses a bbolt meta page: the first or the second. A stream of etcd has the newest state in the first one, and a file that was in use possibly not. */
+/**
+ * Parses a bbolt meta page: the first or the second. A stream of etcd has the newest state in the first one, and a file
+ * that was in use possibly not.
+ */
 export function readMeta(page: Buffer): BoltMeta {
   if (page.readUInt32LE(16) !== 0xed0cdaed || page.readUInt32LE(20) !== 2) throw new Error('not a database of etcd');
   return {

@@ -4,7 +4,9 @@ import { AlarmMemberSchema, AlarmType } from '../../etcd/gen/rpc_pb.ts';
 import { readBucket, type BoltBucket } from './bbolt.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 
-/** The metadata in the small bbolt buckets of an etcd database: revisions, storage version, alarms and authentication. */
+/**
+ * The metadata in the small bbolt buckets of an etcd database: revisions, storage version, alarms and authentication.
+ */
 export interface BucketFacts {
   /** Absent where the tree with all keys has its own pages. */
   readonly lastRevision?: bigint;

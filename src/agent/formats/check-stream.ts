@@ -1,5 +1,5 @@
-// Parses and verifies a snapshot while it streams from etcd. Etcd sends its digest at the end. The stream ends without an error only if the digest is right, so
-// a store never completes a damaged object.
+// Parses and verifies a snapshot while it streams from etcd. Etcd sends its digest at the end. The stream ends without
+// an error only if the digest is right, so a store never completes a damaged object.
 import { createHash } from 'node:crypto';
 import { Bug, EtcdError } from '../../errors.ts';
 import { DatabaseReader, type SnapshotContents } from './database-reader.ts';
@@ -17,7 +17,9 @@ export interface VerifiedDatabase {
   readonly sha256: string;
 }
 
-/** Passes an etcd snapshot stream through, and verifies its trailing SHA-256 and that it contains a minimum revision. */
+/**
+ * Passes an etcd snapshot stream through, and verifies its trailing SHA-256 and that it contains a minimum revision.
+ */
 export class VerifyingSnapshotStream {
   readonly #chunks: AsyncIterable<Buffer>;
   /** The snapshot must contain this revision. */

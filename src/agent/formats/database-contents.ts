@@ -1,5 +1,5 @@
-// What a database file says about itself. Unlike `DatabaseReader`, this also reads the file of a member, whose newest state can be in either
-// of the first two pages.
+// What a database file says about itself. Unlike `DatabaseReader`, this also reads the file of a member, whose newest
+// state can be in either of the first two pages.
 import { open, type FileHandle } from 'node:fs/promises';
 import { childPageOf, elementOffset, leafEntries, readBucket, readPageHeader, type BoltMeta } from './bbolt.ts';
 import { bucketFacts, keyBucket, maxRevision, mergeFacts } from './bucket-facts.ts';
@@ -33,7 +33,10 @@ export async function inspectDatabaseFile(path: string): Promise<DatabaseFileInf
   };
 }
 
-/** The depth at which the descent into a bbolt tree stops. No tree is this deep, but the pages of a damaged file can form a circle. */
+/**
+ * The depth at which the descent into a bbolt tree stops. No tree is this deep, but the pages of a damaged file can
+ * form a circle.
+ */
 const maxTreeDepth = 64;
 
 /** The revision of the last key in the bbolt subtree under this root page. */

@@ -1,5 +1,5 @@
-// Reads what is inside a snapshot while its bytes pass, because etcd does not say which revision it sends. One pass, no file, and little
-// memory. Pages come in the order of the file. The live ones are known only at the end.
+// Reads what is inside a snapshot while its bytes pass, because etcd does not say which revision it sends. One pass, no
+// file, and little memory. Pages come in the order of the file. The live ones are known only at the end.
 import {
   childPageOf,
   elementOffset,
@@ -33,7 +33,10 @@ export class DatabaseReader {
   /** The number of the next page, and its first bytes. */
   #nextPage = 0;
   #rest: Buffer = Buffer.alloc(0);
-  /** Of a branch page the last child, and of a list of buckets the page of `keyBucket`. About one page in a hundred is such a page. */
+  /**
+   * Of a branch page the last child, and of a list of buckets the page of `keyBucket`. About one page in a hundred is
+   * such a page.
+   */
   readonly #childPages = new CompactPageMap();
   readonly #revisions: LastLeafCandidates;
   /** Last keys that stand in a later page than their element. */
@@ -44,7 +47,10 @@ export class DatabaseReader {
   #bucketListPages: readonly number[] = [];
   /** The first page of a list that goes on in the next page. */
   #unfinishedList: Buffer | undefined;
-  /** For a page that lists buckets, the index of its facts in `#distinctFacts`. Most of these pages are old copies, so equal facts are kept once. */
+  /**
+   * For a page that lists buckets, the index of its facts in `#distinctFacts`. Most of these pages are old copies, so
+   * equal facts are kept once.
+   */
   readonly #factIndexByPage = new CompactPageMap();
   readonly #distinctFacts = new Map<string, { readonly place: number; readonly facts: BucketFacts }>();
 

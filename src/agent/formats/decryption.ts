@@ -1,4 +1,5 @@
-// Decrypts a stream in the format of age. No error has the package's message: that about a bad identity contains the identity.
+// Decrypts a stream in the format of age. No error has the package's message: that about a bad identity contains the
+// identity.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Decrypter } from 'age-encryption';
@@ -18,7 +19,10 @@ export async function decrypt(source: AsyncIterable<Uint8Array>, folder: string)
   }
 }
 
-/** Reads the age private keys (identities) from the files of a mounted Secret. Throws DecryptionFailed if there are none. */
+/**
+ * Reads the age private keys (identities) from the files of a mounted Secret. Throws DecryptionFailed if there are
+ * none.
+ */
 async function readAgeIdentities(folder: string): Promise<readonly string[]> {
   const names = await listFolder(folder);
   // Kubernetes mounts a Secret with hidden entries beside its keys.
@@ -33,7 +37,10 @@ async function readAgeIdentities(folder: string): Promise<readonly string[]> {
   );
 }
 
-/** Adds an age private key (identity) to a decrypter. Throws DecryptionFailed, without quoting the key, if it is invalid. */
+/**
+ * Adds an age private key (identity) to a decrypter. Throws DecryptionFailed, without quoting the key, if it is
+ * invalid.
+ */
 function addAgeIdentity(decrypter: Decrypter, identity: string): void {
   try {
     decrypter.addIdentity(identity);

@@ -1,5 +1,5 @@
-// Encrypts a stream in the format of age: the `age` command decrypts it. The package writes the header, with the key for each recipient.
-// node:crypto encrypts the content, because that is faster.
+// Encrypts a stream in the format of age: the `age` command decrypts it. The package writes the header, with the key
+// for each recipient. node:crypto encrypts the content, because that is faster.
 import { createCipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { Encrypter } from 'age-encryption';
 import { AgentError } from '../failure.ts';
@@ -36,7 +36,10 @@ export async function* encrypt(
   yield encryptChunk(key, number, true, Buffer.concat(held));
 }
 
-/** Creates the age header and the file key. The package keeps that key to itself, but hands it to each recipient. So one of the recipients is our own. */
+/**
+ * Creates the age header and the file key. The package keeps that key to itself, but hands it to each recipient. So one
+ * of the recipients is our own.
+ */
 async function createHeader(
   recipients: readonly string[],
 ): Promise<{ readonly header: Uint8Array; readonly fileKey: Uint8Array }> {
@@ -54,7 +57,10 @@ async function createHeader(
   return { header: empty.subarray(0, -32), fileKey };
 }
 
-/** Adds a public key, or throws InvalidRecipient. The CRD checks only its form: a missing or wrong letter is noticed here. */
+/**
+ * Adds a public key, or throws InvalidRecipient. The CRD checks only its form: a missing or wrong letter is noticed
+ * here.
+ */
 function addAgeRecipient(encrypter: Encrypter, recipient: string): void {
   try {
     encrypter.addRecipient(recipient);

@@ -1,4 +1,5 @@
-// Reads and writes manifests. What a store has under such a name can be anything: cut short, edited, or replaced by another file.
+// Reads and writes manifests. What a store has under such a name can be anything: cut short, edited, or replaced by
+// another file.
 import { StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
 import { tryParseJSON } from '../../values/json.ts';
@@ -20,7 +21,10 @@ async function* streamOfText(text: string): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
 }
 
-/** Reads a manifest. Throws an `AgentError` if the store has none of format 1 with this name. `listedSize` tells a damaged object from the page of a proxy. */
+/**
+ * Reads a manifest. Throws an `AgentError` if the store has none of format 1 with this name. `listedSize` tells a
+ * damaged object from the page of a proxy.
+ */
 export async function readManifest(name: string, store: Store, listedSize?: number): Promise<SnapshotManifest> {
   const content = await readBounded(store.read(name)).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'NotFound') throw error;
@@ -40,7 +44,10 @@ export async function readManifest(name: string, store: Store, listedSize?: numb
     : new AgentError('SnapshotDamaged', `The object ${name} is damaged, or no manifest of a snapshot.`);
 }
 
-/** Like `readManifest`, but returns errors. Undefined: damaged, so this is no snapshot. An error: possibly a good snapshot, as a proxy can also say 404. */
+/**
+ * Like `readManifest`, but returns errors. Undefined: damaged, so this is no snapshot. An error: possibly a good
+ * snapshot, as a proxy can also say 404.
+ */
 export async function tryReadManifest(
   name: string,
   store: Store,
@@ -55,7 +62,10 @@ export async function tryReadManifest(
   }
 }
 
-/** The most that is read of a snapshot's manifest. A manifest has about 1 KiB. A database with the name of a manifest must not fill the memory. */
+/**
+ * The most that is read of a snapshot's manifest. A manifest has about 1 KiB. A database with the name of a manifest
+ * must not fill the memory.
+ */
 const maxManifestBytes = 256 * 1024;
 
 /** Reads an object into memory, and stops once it exceeds `maxManifestBytes`. */

@@ -1,5 +1,5 @@
-// Compact per-page records for `DatabaseReader`. A database of 100 GiB has 26 million pages, so nothing is kept for each one. Only a few records are looked up,
-// at the end.
+// Compact per-page records for `DatabaseReader`. A database of 100 GiB has 26 million pages, so nothing is kept for
+// each one. Only a few records are looked up, at the end.
 
 /** A map from page number to number, with 8 bytes an entry and linear lookup. */
 export class CompactPageMap {
@@ -20,13 +20,17 @@ export class CompactPageMap {
   }
 }
 
-/** How many bbolt leaf pages with the lowest revisions, and how many with the highest, are kept in the search for a snapshot's last revision. */
+/**
+ * How many bbolt leaf pages with the lowest revisions, and how many with the highest, are kept in the search for a
+ * snapshot's last revision.
+ */
 const keptAtEachEnd = 8192;
 
 /**
- * A bounded set of the bbolt leaf pages that can hold a streamed snapshot's newest key, each with its last revision. That key's revision is `least`, or that of
- * a write shortly afterwards: so it is among the lowest from there on. Higher ones are of writes during the snapshot, which etcd puts into free pages. If
- * `least` is far behind, it is among the highest.
+ * A bounded set of the bbolt leaf pages that can hold a streamed snapshot's newest key, each with its last revision.
+ * That key's revision is `least`, or that of a write shortly afterwards: so it is among the lowest from there on.
+ * Higher ones are of writes during the snapshot, which etcd puts into free pages. If `least` is far behind, it is among
+ * the highest.
  */
 export class LastLeafCandidates {
   readonly #minRevision: bigint;

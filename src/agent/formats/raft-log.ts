@@ -1,5 +1,5 @@
-// The write-ahead log of a stopped member: files of records, each with a checksum over all records before it. A record has a length, and then
-// a message of protobuf. After the last record, the file has zeros.
+// The write-ahead log of a stopped member: files of records, each with a checksum over all records before it. A record
+// has a length, and then a message of protobuf. After the last record, the file has zeros.
 // Why the agent changes the log of a clone: docs/decisions/0020-lost-quorum.md
 import { createReadStream } from 'node:fs';
 import { open, readdir } from 'node:fs/promises';
@@ -48,10 +48,10 @@ export async function readWal(folder: string): Promise<WalSummary> {
 }
 
 /**
- * Marks all entries of the WAL as committed, as a leader would. Etcd drops the others when it starts alone, but clients have possibly got their answer. The
- * member also becomes a voter: etcd does not start alone as a learner. Only for a clone: with the original, other members could return and disagree.
- * `applied`: the raft index of the database. If a file system backup has read that later than the WAL, empty entries
- * fill the gap, which etcd skips.
+ * Marks all entries of the WAL as committed, as a leader would. Etcd drops the others when it starts alone, but clients
+ * have possibly got their answer. The member also becomes a voter: etcd does not start alone as a learner. Only for a
+ * clone: with the original, other members could return and disagree. `applied`: the raft index of the database. If a
+ * file system backup has read that later than the WAL, empty entries fill the gap, which etcd skips.
  */
 export async function commitAllEntries(folder: string, applied = 0): Promise<LastRaftEntry> {
   const { member, last: logged, state, end } = await readWal(folder);
@@ -121,7 +121,10 @@ function encodeFrame(type: number, checksum: number, data: Uint8Array): Buffer {
   return Buffer.concat([length, record, Buffer.alloc(padding)]);
 }
 
-/** Adds the records of one etcd WAL file to the summary of the log. Throws on a wrong checksum, except for a torn write in the newest file. */
+/**
+ * Adds the records of one etcd WAL file to the summary of the log. Throws on a wrong checksum, except for a torn write
+ * in the newest file.
+ */
 async function readWalFile(path: string, before: WalSummary, isNewest: boolean): Promise<WalSummary> {
   let log: WalSummary = { ...before, end: { ...before.end, path, at: 0 } };
   for await (const { bytes, size } of readFrames(path)) {
@@ -137,13 +140,19 @@ async function readWalFile(path: string, before: WalSummary, isNewest: boolean):
   return log;
 }
 
-/** The running checksum after a record, or undefined if the record is corrupt. Each file begins with the checksum of the file before it. */
+/**
+ * The running checksum after a record, or undefined if the record is corrupt. Each file begins with the checksum of the
+ * file before it.
+ */
 function checksumAfter(before: number, { type, checksum, data }: LogRecord): number | undefined {
   if (type === recordTypes.checksum) return before === 0 || before === checksum ? checksum : undefined;
   return updateCrc32c(before, data) === checksum ? checksum : undefined;
 }
 
-/** Updates the summary of a WAL scan with one record. A raft entry replaces an earlier one with the same index, and all after that one. */
+/**
+ * Updates the summary of a WAL scan with one record. A raft entry replaces an earlier one with the same index, and all
+ * after that one.
+ */
 function applyRecord(log: WalSummary, { type, data }: LogRecord): WalSummary {
   if (type === recordTypes.member) {
     const { 1: member } = decodeProtoFields(data);
@@ -190,7 +199,10 @@ async function* readFrames(path: string): AsyncGenerator<{ readonly bytes: Buffe
 /** The size of a disk sector. A sector of zeros in a WAL record indicates a torn write. */
 const sectorBytes = 512;
 
-/** Whether a record has a sector of only zeros. A disk writes whole sectors, so the machine stopped during the write, and no client has got an answer. */
+/**
+ * Whether a record has a sector of only zeros. A disk writes whole sectors, so the machine stopped during the write,
+ * and no client has got an answer.
+ */
 function isTornWrite(bytes: Buffer, at: number): boolean {
   let from = 0;
   while (from < bytes.length) {
@@ -224,7 +236,10 @@ const emptyBytes = new Uint8Array();
 /** The fields of a protobuf message by number. No message of the WAL has repeated fields that matter here. */
 type ProtoFields = Readonly<Partial<Record<number, bigint | Uint8Array>>>;
 
-/** Decodes a protobuf message without a schema, by field number. Keeps only varint and length-delimited fields, and the last of repeated ones. */
+/**
+ * Decodes a protobuf message without a schema, by field number. Keeps only varint and length-delimited fields, and the
+ * last of repeated ones.
+ */
 export function decodeProtoFields(bytes: Uint8Array): ProtoFields {
   const reader = new BinaryReader(bytes);
   const fields: Record<number, bigint | Uint8Array> = {};

@@ -16,7 +16,10 @@ export type RestoreProvenance = Pick<
 /** The name of the file in the restore's work folder that says where the data comes from. */
 const manifestFile = 'manifest.json';
 
-/** The agent's success result if an earlier Pod has restored the data. Undefined for an empty data directory. Throws if it has other data. */
+/**
+ * The agent's success result if an earlier Pod has restored the data. Undefined for an empty data directory. Throws if
+ * it has other data.
+ */
 export async function answerIfAlreadyRestored({
   folder,
   dataDir,

@@ -22,7 +22,10 @@ export async function databaseSize(path: string): Promise<number> {
   return pages * pageSize;
 }
 
-/** Truncates a database, or a snapshot that was changed, to its pages and appends their SHA-256. That makes it a valid snapshot. */
+/**
+ * Truncates a database, or a snapshot that was changed, to its pages and appends their SHA-256. That makes it a valid
+ * snapshot.
+ */
 export async function appendSnapshotDigest(path: string): Promise<void> {
   const size = await databaseSize(path);
   await truncate(path, size);

@@ -1,10 +1,14 @@
-// Links runs by their hashes. A recorder on a lost node can go on beside its successor, so the segments of a generation form a tree. Pure.
+// Links runs by their hashes. A recorder on a lost node can go on beside its successor, so the segments of a generation
+// form a tree. Pure.
 // Danger avoided: a restore crosses a missing segment, or replays what a member with other data has sent.
 import { noHash, generationName, type Generation, type Invalidation } from './names.ts';
 import type { InterruptionCause } from '../protocol/record-task.ts';
 import type { SegmentRun } from './runs.ts';
 
-/** An unbroken chain of backup segment runs, up to a tip that nothing continues. Branches of one generation share their first runs. */
+/**
+ * An unbroken chain of backup segment runs, up to a tip that nothing continues. Branches of one generation share their
+ * first runs.
+ */
 export interface HistoryBranch {
   readonly part: Generation;
   /** Why it does not continue an earlier one. */
@@ -13,7 +17,9 @@ export interface HistoryBranch {
   /** The revision before its first entry, and after its last one. */
   readonly after: bigint;
   readonly last: bigint;
-  /** The times of its first and of its last segment. After a clock went back, other segments can be earlier or later. */
+  /**
+   * The times of its first and of its last segment. After a clock went back, other segments can be earlier or later.
+   */
   readonly since: number;
   readonly until: number;
 }
@@ -21,7 +27,9 @@ export interface HistoryBranch {
 /** A map key for a run of segments: its generation, and the hash of its last segment. */
 const runID = (generation: Generation, hash: string): string => `${generationName(generation)}/${hash}`;
 
-/** Links runs of backup segments by their hashes into unbroken chains, one for each tip. Leaves out invalidated runs. */
+/**
+ * Links runs of backup segments by their hashes into unbroken chains, one for each tip. Leaves out invalidated runs.
+ */
 export function branchesOf(
   all: readonly SegmentRun[],
   invalidations: readonly Invalidation[],
@@ -42,7 +50,10 @@ export function branchesOf(
     });
 }
 
-/** The hash-linked runs of backup segments that lead to `tip`, the oldest first. Numbers must fall, so forged names make no loop. */
+/**
+ * The hash-linked runs of backup segments that lead to `tip`, the oldest first. Numbers must fall, so forged names make
+ * no loop.
+ */
 function chainEndingAt(tip: SegmentRun, parentOf: (run: SegmentRun) => SegmentRun | undefined): readonly SegmentRun[] {
   const chain: SegmentRun[] = [];
   let run: SegmentRun | undefined = tip;
@@ -53,7 +64,10 @@ function chainEndingAt(tip: SegmentRun, parentOf: (run: SegmentRun) => SegmentRu
   return chain.reverse();
 }
 
-/** Maps each run of backup segments to the run that was begun just before it for the same etcd cluster ID, on any branch. */
+/**
+ * Maps each run of backup segments to the run that was begun just before it for the same etcd cluster ID, on any
+ * branch.
+ */
 function predecessorsIn(all: readonly SegmentRun[]): ReadonlyMap<SegmentRun, SegmentRun | undefined> {
   const clusters = [...Map.groupBy(all, ({ part }) => part.clusterID).values()];
   return new Map(
@@ -65,7 +79,10 @@ function predecessorsIn(all: readonly SegmentRun[]): ReadonlyMap<SegmentRun, Seg
   );
 }
 
-/** Why the continuous backup has a gap before this run of consecutive segments, such as a diverged member or a missing segment. */
+/**
+ * Why the continuous backup has a gap before this run of consecutive segments, such as a diverged member or a missing
+ * segment.
+ */
 function interruptionCauseOf(
   { part, before }: SegmentRun,
   previous: SegmentRun | undefined,

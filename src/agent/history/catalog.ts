@@ -63,7 +63,10 @@ export class HistoryCatalog {
     return parseHistoryIndex(objects.map(({ name }) => name.slice(this.folder.length)));
   }
 
-  /** The runs of all branches in these hours. `endsRun`: a run must end with the segment that has this hash, because the caller has the next one. */
+  /**
+   * The runs of all branches in these hours. `endsRun`: a run must end with the segment that has this hash, because the
+   * caller has the next one.
+   */
   async listRuns(
     hours: readonly HourPartition[],
     revisions: readonly bigint[],
@@ -111,7 +114,10 @@ export class HistoryCatalog {
     });
   }
 
-  /** What the last list found wrong with a snapshot, as the end of a sentence. Undefined if it is good, unread, or only lacks its data. */
+  /**
+   * What the last list found wrong with a snapshot, as the end of a sentence. Undefined if it is good, unread, or only
+   * lacks its data.
+   */
   defectOf(manifestName: string): string | undefined {
     if (!this.#manifests.has(manifestName)) return undefined;
     const manifest = this.#manifests.get(manifestName);
@@ -119,7 +125,10 @@ export class HistoryCatalog {
     return hasCorruptAlarm(manifest.contains) ? 'was taken under the alarm CORRUPT' : undefined;
   }
 
-  /** Reads a manifest into the cache. One that the store refuses, as in an archive tier, is no base: returns that error. An outage says nothing, and throws. */
+  /**
+   * Reads a manifest into the cache. One that the store refuses, as in an archive tier, is no base: returns that error.
+   * An outage says nothing, and throws.
+   */
   async #cacheManifest(name: string, size: number | undefined): Promise<Error | undefined> {
     const manifest = await tryReadManifest(name, this.store, size);
     if (manifest instanceof StoreError && manifest.code === 'Unreachable') throw manifest;
@@ -132,7 +141,10 @@ export class HistoryCatalog {
 /** How many snapshot manifests are read from the store at once. */
 const readConcurrency = 8;
 
-/** The revisions of snapshots and of invalidated data, at which backup segments are not merged into one run, so that their times stay exact. */
+/**
+ * The revisions of snapshots and of invalidated data, at which backup segments are not merged into one run, so that
+ * their times stay exact.
+ */
 export const boundaryRevisions = (
   snapshots: readonly ListedSnapshot[],
   invalidations: readonly Invalidation[],

@@ -1,4 +1,5 @@
-// Appends segments to one generation of a history. One segment is one object, so an upload that is interrupted leaves nothing.
+// Appends segments to one generation of a history. One segment is one object, so an upload that is interrupted leaves
+// nothing.
 import { StoreError } from '../../errors.ts';
 import type { HistoryEntry } from './entry.ts';
 import {
@@ -40,7 +41,9 @@ export class SegmentChain {
     return this.upload(await this.pack(batch));
   }
 
-  /** Encodes the next segment. Call it for one at a time. The next one can be packed before this one is in the store. */
+  /**
+   * Encodes the next segment. Call it for one at a time. The next one can be packed before this one is in the store.
+   */
   async pack({ entries, ...about }: SegmentBatch): Promise<PackedSegment> {
     const { number = -1, hash: before = noHash, time = 0 } = this.#end ?? {};
     const earliest = followsClockStep({ time }, about.late) ? 0 : time;
@@ -50,7 +53,10 @@ export class SegmentChain {
     return packed;
   }
 
-  /** Uploads a segment, in the order of `pack`. After an error, call it again: the store has possibly taken the segment, and then has it once. */
+  /**
+   * Uploads a segment, in the order of `pack`. After an error, call it again: the store has possibly taken the segment,
+   * and then has it once.
+   */
   async upload({ segment, bytes }: PackedSegment): Promise<SegmentRun> {
     const hour = { part: this.part, hour: hourAt(segment.time) };
     if (hour.hour !== this.#markedHour) for (const name of hourMarkers(hour)) await writeMarker(this.#catalog, name);
@@ -64,7 +70,10 @@ export class SegmentChain {
 export const writeMarker = (catalog: HistoryCatalog, name: string): Promise<void> =>
   writeIdempotently(catalog, name, Buffer.from('\n'));
 
-/** Writes an object, and accepts that it exists: the name of a segment has its hash, so an object with this name has this content. */
+/**
+ * Writes an object, and accepts that it exists: the name of a segment has its hash, so an object with this name has
+ * this content.
+ */
 async function writeIdempotently({ store, folder }: HistoryCatalog, name: string, bytes: Uint8Array): Promise<void> {
   await store.write(`${folder}${name}`, bytes).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'Exists') throw error;

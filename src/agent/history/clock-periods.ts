@@ -1,4 +1,5 @@
-// Splits a chain of segments where the clock of the recorder went back. Times can be compared only within such a period. Pure.
+// Splits a chain of segments where the clock of the recorder went back. Times can be compared only within such a
+// period. Pure.
 import { clockSkewToleranceMs } from '../../values/time.ts';
 import { followsClockStep, type TimeSpan } from './names.ts';
 import { maxSegmentDistanceMs, splitWhere, type SegmentRun } from './runs.ts';
@@ -14,8 +15,8 @@ export interface ClockPeriod {
 }
 
 /**
- * Splits a chain of backup segments wherever the recorder's clock went back. A recorder that began to run after `now` had a wrong clock, so it has observed
- * nothing.
+ * Splits a chain of backup segments wherever the recorder's clock went back. A recorder that began to run after `now`
+ * had a wrong clock, so it has observed nothing.
  */
 export const clockPeriodsOf = (chain: readonly SegmentRun[], now: number): readonly ClockPeriod[] =>
   splitWhere(chain, ({ end }, { late }) => followsClockStep(end, late)).map((runs) => ({
@@ -32,8 +33,8 @@ export const observedSpansOf = (periods: readonly ClockPeriod[]): readonly TimeS
   periods.flatMap(({ observed }) => observed);
 
 /**
- * The time of a write in the continuous backup, lowered if the recorder's clock was ahead. That shows in a later backward step of the clock, or in a last
- * segment that is dated in the future.
+ * The time of a write in the continuous backup, lowered if the recorder's clock was ahead. That shows in a later
+ * backward step of the clock, or in a last segment that is dated in the future.
  */
 export function correctedTime(periods: readonly ClockPeriod[], revision: bigint, time: number, now: number): number {
   const own = periods.findIndex(({ runs }) => runs.some(({ end }) => end.last >= revision));

@@ -18,7 +18,10 @@ export interface ListedSnapshot {
 export interface HistoryListing {
   readonly runs: readonly SegmentRun[];
   readonly voids: readonly Invalidation[];
-  /** Those that the folder of the cluster lists as whole, and that were not taken of a corrupt cluster. The newest first. */
+  /**
+   * Those that the folder of the cluster lists as whole, and that were not taken of a corrupt cluster. The newest
+   * first.
+   */
   readonly snapshots: readonly ListedSnapshot[];
   /** By the clock of the reader. */
   readonly now: number;
@@ -33,7 +36,9 @@ export interface BaseSnapshot extends ListedSnapshot {
   readonly from: number;
 }
 
-/** A part of the continuous backup without a gap in its revisions, with the base snapshots that it can be replayed on. */
+/**
+ * A part of the continuous backup without a gap in its revisions, with the base snapshots that it can be replayed on.
+ */
 export interface ContinuousRange extends TimelineBranch {
   /** The oldest first. Without one, nothing of this range can be restored. */
   readonly bases: readonly BaseSnapshot[];
@@ -41,7 +46,10 @@ export interface ContinuousRange extends TimelineBranch {
   readonly times: TimeSpan;
 }
 
-/** Groups a listing of the continuous backup into ranges without gaps, each with its base snapshots. The last one has the newest writes. */
+/**
+ * Groups a listing of the continuous backup into ranges without gaps, each with its base snapshots. The last one has
+ * the newest writes.
+ */
 export function continuousRangesOf(listing: HistoryListing): readonly ContinuousRange[] {
   const all = groupIntoTimelines(branchesOf(listing.runs, listing.voids), listing.now).map((branch) => ({
     ...branch,
@@ -61,19 +69,25 @@ export const filterBases = (
 ): readonly ContinuousRange[] => ranges.map((range) => ({ ...range, bases: range.bases.filter(isUsable) }));
 
 /**
- * The earliest time that can be restored from a base snapshot within one clock period (backup segments without a backward clock step). Times of earlier periods
- * are not comparable. Infinity for a snapshot of a later period.
+ * The earliest time that can be restored from a base snapshot within one clock period (backup segments without a
+ * backward clock step). Times of earlier periods are not comparable. Infinity for a snapshot of a later period.
  */
 export function earliestRestorableTime({ period, from, manifest }: BaseSnapshot, inPeriod: number): number {
   if (period === inPeriod) return from;
   return period < inPeriod ? completionUpperBound(manifest) : Infinity;
 }
 
-/** When the snapshot was complete, in milliseconds since the epoch. Never before its start: the clock of its agent can have been behind. */
+/**
+ * When the snapshot was complete, in milliseconds since the epoch. Never before its start: the clock of its agent can
+ * have been behind.
+ */
 export const snapshotCompletedAt = ({ startTime, completionTime }: SnapshotManifest): number =>
   Math.max(parseTimeMs(startTime), parseTimeMs(completionTime));
 
-/** The latest time of a write in the snapshot. The times of a manifest are rounded down to seconds, so this is a second later. */
+/**
+ * The latest time of a write in the snapshot. The times of a manifest are rounded down to seconds, so this is a second
+ * later.
+ */
 export const completionUpperBound = (manifest: SnapshotManifest): number => snapshotCompletedAt(manifest) + 1000;
 
 /** The listed snapshots, without those of a member that had other data than most voters. */
@@ -109,7 +123,10 @@ const beganWithin = (manifest: SnapshotManifest, { part, times }: RangeWithoutBa
   beganSince(manifest, Math.min(part.begin, times.from)) &&
   parseTimeMs(manifest.startTime) <= times.until;
 
-/** The timeline that a snapshot belongs to. Only the time tells: timelines of one cluster ID have the same revisions. Undefined if none or several fit. */
+/**
+ * The timeline that a snapshot belongs to. Only the time tells: timelines of one cluster ID have the same revisions.
+ * Undefined if none or several fit.
+ */
 function timelineOfSnapshot(manifest: SnapshotManifest, all: readonly RangeWithoutBases[]): Timeline | undefined {
   const possible = all.filter((range) => beganWithin(manifest, range));
   const start = parseTimeMs(manifest.startTime);
@@ -119,8 +136,9 @@ function timelineOfSnapshot(manifest: SnapshotManifest, all: readonly RangeWitho
 }
 
 /**
- * Whether a snapshot was taken before the volumes of its cluster went back in time. Its start tells, which has the time of the operator: the clock of its
- * agent can date its completion into the next timeline. Both timelines must agree, because the clock of either recorder can have been wrong.
+ * Whether a snapshot was taken before the volumes of its cluster went back in time. Its start tells, which has the time
+ * of the operator: the clock of its agent can date its completion into the next timeline. Both timelines must agree,
+ * because the clock of either recorder can have been wrong.
  */
 export function isOfEarlierTimeline(manifest: SnapshotManifest, all: readonly ContinuousRange[]): boolean {
   const start = parseTimeMs(manifest.startTime);
@@ -135,7 +153,10 @@ function onlyTimeline([first, ...others]: readonly RangeWithoutBases[]): Timelin
   return others.every(({ timeline }) => timeline === first?.timeline) ? first?.timeline : undefined;
 }
 
-/** The snapshot as a base for replaying this range of the backup, or an empty list if it is none. Revisions decide, and times only exclude. */
+/**
+ * The snapshot as a base for replaying this range of the backup, or an empty list if it is none. Revisions decide, and
+ * times only exclude.
+ */
 function asBaseOfRange(snapshot: ListedSnapshot, range: RangeWithoutBases): readonly BaseSnapshot[] {
   const { manifest } = snapshot;
   const { after, times, periods } = range;

@@ -1,4 +1,5 @@
-// The bytes of history entries: the format, then kind, revision, time and content of each entry, in the wire types of protobuf.
+// The bytes of history entries: the format, then kind, revision, time and content of each entry, in the wire types of
+// protobuf.
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { ByteWriter } from '../../etcd/byte-writer.ts';
 import { readInt64 } from '../../etcd/txn-bytes.ts';
@@ -8,7 +9,9 @@ import { historyFormat } from './names.ts';
 /** The kinds of recorded changes in a continuous backup. Segments store a kind as its index in this list. */
 const entryKinds = ['Transaction', 'Grant', 'Revoke', 'Leases', 'Compaction', 'Auth', 'Hash'] as const;
 
-/** The largest request that is copied into the encoding buffer of a backup segment. A larger one is a chunk of its own. */
+/**
+ * The largest request that is copied into the encoding buffer of a backup segment. A larger one is a chunk of its own.
+ */
 const maxCopiedBytes = 2 ** 18;
 
 /** Encodes recorded etcd changes for a backup segment, as chunks to be stored one after the other. */
@@ -25,7 +28,10 @@ export function encodeEntries(entries: readonly HistoryEntry[]): readonly Uint8A
   return writer.length === 0 ? chunks : [...chunks, writer.take()];
 }
 
-/** Encodes the payload of a continuous backup entry (such as a transaction, lease change or compaction) in the binary format of a segment file. */
+/**
+ * Encodes the payload of a continuous backup entry (such as a transaction, lease change or compaction) in the binary
+ * format of a segment file.
+ */
 function writeContent(writer: ByteWriter, content: HistoryEntryContent): unknown {
   switch (content.kind) {
     case 'Transaction':

@@ -1,4 +1,5 @@
-// The change log of an etcd cluster. An etcd that is restored from a snapshot and gets all later entries has the same data as the source.
+// The change log of an etcd cluster. An etcd that is restored from a snapshot and gets all later entries has the same
+// data as the source.
 import type { AuthEntry } from '../../etcd/auth.ts';
 import type { DataHash } from '../../etcd/etcd.ts';
 
@@ -6,13 +7,20 @@ import type { DataHash } from '../../etcd/etcd.ts';
 export type HistoryEntry = HistoryEntryContent & {
   /** Of the source after this entry. A `Transaction` adds one; all other kinds keep it. */
   readonly revision: bigint;
-  /** When the recorder received it, in milliseconds since the epoch. Less than that of the entry before only after a clock step. */
+  /**
+   * When the recorder received it, in milliseconds since the epoch. Less than that of the entry before only after a
+   * clock step.
+   */
   readonly time: number;
 };
 
-/** A recorded change without revision and time: a transaction, a lease change, a compaction, users and roles, or a hash. */
+/**
+ * A recorded change without revision and time: a transaction, a lease change, a compaction, users and roles, or a hash.
+ */
 export type HistoryEntryContent =
-  /** `request`: the bytes of an InternalRaftRequest with a `txn` of puts and deletes of single keys, without a header. */
+  /**
+   * `request`: the bytes of an InternalRaftRequest with a `txn` of puts and deletes of single keys, without a header.
+   */
   | { readonly kind: 'Transaction'; readonly request: Uint8Array }
   /** Stands before each transaction that names the lease, and once for a lease without keys. `ttl`: seconds. */
   | { readonly kind: 'Grant'; readonly lease: bigint; readonly ttl: bigint }
@@ -24,12 +32,15 @@ export type HistoryEntryContent =
   | { readonly kind: 'Compaction'; readonly limit: bigint }
   /** All users and roles, without passwords. Only the last of these entries counts. */
   | { readonly kind: 'Auth'; readonly auth: readonly AuthEntry[] }
-  /** HashKV of the source at a revision up to that of the entry. Comparable if the replayed data has the same `compactRevision`; zero: none. */
+  /**
+   * HashKV of the source at a revision up to that of the entry. Comparable if the replayed data has the same
+   * `compactRevision`; zero: none.
+   */
   | { readonly kind: 'Hash'; readonly hash: DataHash };
 
 /**
- * Whether a replay must still apply this recorded change to an etcd at revision `copy`. At that very revision, all kinds but transactions are applied: they are
- * idempotent, and a later transaction can need them.
+ * Whether a replay must still apply this recorded change to an etcd at revision `copy`. At that very revision, all
+ * kinds but transactions are applied: they are idempotent, and a later transaction can need them.
  */
 export const isNeededAtRevision = ({ kind, revision }: HistoryEntry, copy: bigint): boolean =>
   revision > copy || (revision === copy && kind !== 'Transaction');

@@ -1,7 +1,7 @@
-// The fence stops all writes at the source. It is a role that names the standby, and two alarms CORRUPT: one that all attempts of the standby share, and one of
-// the attempt. None of them makes a revision, and all survive restarts.
-// Dangers avoided: a fence is taken for corruption, or the end of a fence lets a corrupt cluster accept writes. A late call of an earlier attempt ends the
-// fence of a later one.
+// The fence stops all writes at the source. It is a role that names the standby, and two alarms CORRUPT: one that all
+// attempts of the standby share, and one of the attempt. None of them makes a revision, and all survive restarts.
+// Dangers avoided: a fence is taken for corruption, or the end of a fence lets a corrupt cluster accept writes. A late
+// call of an earlier attempt ends the fence of a later one.
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
 import { fenceRolePrefix, type AuthEntry } from '../../etcd/auth.ts';
 import type { MemberCall } from '../../etcd/call.ts';
@@ -11,8 +11,8 @@ import { AlarmRequest_AlarmAction as Action, AlarmType, Auth, KV, Maintenance } 
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 
 /**
- * The connection to the source cluster whose writes a cutover stops. Each call must be bound to the cluster ID of the source: after a switch, the URLs of the
- * source can lead to the standby.
+ * The connection to the source cluster whose writes a cutover stops. Each call must be bound to the cluster ID of the
+ * source: after a switch, the URLs of the source can lead to the standby.
  */
 export interface FenceTarget {
   call(): Pick<MemberCall, 'sendUnary' | 'linearizableRead'>;
@@ -20,7 +20,10 @@ export interface FenceTarget {
 
 /** Which write fences and alarms the source cluster has. */
 export interface FenceState {
-  /** `Partly`: the role or the alarm alone, after a feeder was killed between the two, or after somebody has removed one. */
+  /**
+   * `Partly`: the role or the alarm alone, after a feeder was killed between the two, or after somebody has removed
+   * one.
+   */
   readonly own: 'None' | 'Partly' | 'Whole';
   /** The cluster IDs of other standbys that have a role here. */
   readonly others: readonly string[];
@@ -33,7 +36,10 @@ export class FenceRefusedError extends Error {
   override readonly name = 'FenceRefusedError';
 }
 
-/** Reads which write fences and alarms the source has. `copy`, here and below: the cluster ID of the standby, in hexadecimal. */
+/**
+ * Reads which write fences and alarms the source has. `copy`, here and below: the cluster ID of the standby, in
+ * hexadecimal.
+ */
 export async function readFence(source: FenceTarget, copy: string): Promise<FenceState> {
   const { hasRole, raised, ...rest } = await readFenceDetails(source, copy);
   const hasAlarm = raised.length > 0;
@@ -47,8 +53,9 @@ export async function listCorruptAlarms(source: FenceTarget): Promise<readonly s
 }
 
 /**
- * Stops all writes at the source, and resolves to its last revision. Idempotent. After any error, a part of the fence can stand: only `endFence` ends that.
- * Throws `FenceRefusedError` for an alarm or a fence of others. `attempts`, here and below: IDs from `attemptAlarmID`.
+ * Stops all writes at the source, and resolves to its last revision. Idempotent. After any error, a part of the fence
+ * can stand: only `endFence` ends that. Throws `FenceRefusedError` for an alarm or a fence of others. `attempts`, here
+ * and below: IDs from `attemptAlarmID`.
  */
 export async function raiseFence(source: FenceTarget, copy: string, ...attempts: string[]): Promise<bigint> {
   const before = assertNoForeignFence(await readFenceDetails(source, copy));
@@ -62,8 +69,8 @@ export async function raiseFence(source: FenceTarget, copy: string, ...attempts:
 }
 
 /**
- * Keeps the source closed for writes after a takeover: raises its fence again whatever others have done, because no attempt follows. Resolves to whether the
- * source was open for writes.
+ * Keeps the source closed for writes after a takeover: raises its fence again whatever others have done, because no
+ * attempt follows. Resolves to whether the source was open for writes.
  */
 export async function keepFence(source: FenceTarget, copy: string, ...attempts: string[]): Promise<boolean> {
   const { hasRole, raised } = await readFenceDetails(source, copy);
@@ -75,8 +82,8 @@ export async function keepFence(source: FenceTarget, copy: string, ...attempts: 
 }
 
 /**
- * Lifts the write fence at the source: ends the alarms of these cutover attempts, and the shared parts unless another attempt has its alarm. The role goes
- * last, so no alarm stands without its explanation.
+ * Lifts the write fence at the source: ends the alarms of these cutover attempts, and the shared parts unless another
+ * attempt has its alarm. The role goes last, so no alarm stands without its explanation.
  */
 export async function endFence(source: FenceTarget, copy: string, ...attempts: string[]): Promise<void> {
   const own = attempts.filter((id) => isAttemptAlarm(copy, id));
@@ -88,7 +95,8 @@ export async function endFence(source: FenceTarget, copy: string, ...attempts: s
 }
 
 /**
- * Removes the marker roles of write fences from the users and roles that a standby gets. With such a role, corruption of the standby could look like a fence.
+ * Removes the marker roles of write fences from the users and roles that a standby gets. With such a role, corruption
+ * of the standby could look like a fence.
  */
 export const withoutFenceRoles = (entries: readonly AuthEntry[]): readonly AuthEntry[] =>
   entries.filter((entry) => !('role' in entry && entry.role.startsWith(fenceRolePrefix)));
@@ -124,8 +132,8 @@ async function readFenceDetails(source: FenceTarget, copy: string): Promise<Fenc
 }
 
 /**
- * Parses a write fence's hexadecimal alarm ID. Gives -1 for malformed text, since any root user can name a role, and for zero, the ID of an alarm without a
- * member.
+ * Parses a write fence's hexadecimal alarm ID. Gives -1 for malformed text, since any root user can name a role, and
+ * for zero, the ID of an alarm without a member.
  */
 const parseAlarmID = (id: string): bigint => (/^(?!0+$)[0-9a-f]{1,16}$/.test(id) ? BigInt(`0x${id}`) : -1n);
 
@@ -145,7 +153,8 @@ function assertNoForeignFence(found: FenceDetails): FenceDetails {
 async function stopWrites(source: FenceTarget, ids: readonly string[]): Promise<void> {
   await setAlarms(source, ids, Action.ACTIVATE);
   if (await refusesWrites(source)) return;
-  // Until 3.5, a later alarm NOSPACE takes the effect of these away, and they stay in the list. Only the first one of a list has an effect.
+  // Until 3.5, a later alarm NOSPACE takes the effect of these away, and they stay in the list. Only the first one of a
+  // list has an effect.
   await setAlarms(source, ids, Action.DEACTIVATE);
   await setAlarms(source, ids, Action.ACTIVATE);
   if (!(await refusesWrites(source)))

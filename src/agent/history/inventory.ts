@@ -1,4 +1,5 @@
-// The backups in the folder of a cluster, by etcd cluster ID. Each restore begins another ID, and so does a cluster that is created again. Pure.
+// The backups in the folder of a cluster, by etcd cluster ID. Each restore begins another ID, and so does a cluster
+// that is created again. Pure.
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import type { ClusterInventory } from '../protocol/inventory-task.ts';
 import { continuousRangesOf, trustedSnapshots } from './continuous-ranges.ts';
@@ -17,7 +18,10 @@ export interface ClusterBackups extends TimeSpan {
   readonly ranges: readonly ContinuousRange[];
 }
 
-/** Groups the snapshots and continuous ranges in a store by etcd cluster ID. The cluster with the newest backup comes last. */
+/**
+ * Groups the snapshots and continuous ranges in a store by etcd cluster ID. The cluster with the newest backup comes
+ * last.
+ */
 export function backupsByCluster(listing: HistoryListing): readonly ClusterBackups[] {
   const allRanges = Map.groupBy(continuousRangesOf(listing), ({ part }) => part.clusterID);
   const allSnapshots = Map.groupBy(trustedSnapshots(listing), ({ manifest }) => manifest.cluster.id);

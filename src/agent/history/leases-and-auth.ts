@@ -1,4 +1,5 @@
-// Reads the leases, users and roles in a database file. An etcd that a feeder leads answers no call that lists its users.
+// Reads the leases, users and roles in a database file. An etcd that a feeder leads answers no call that lists its
+// users.
 import { open, type FileHandle } from 'node:fs/promises';
 import { fromBinary } from '@bufbuild/protobuf';
 import { toPermissionEntry } from '../../etcd/auth-calls.ts';

@@ -1,4 +1,5 @@
-// The names of a history in its store. They are under PREFIX/NAMESPACE/CLUSTER_history/, so a list of the snapshots never has them:
+// The names of a history in its store. They are under PREFIX/NAMESPACE/CLUSTER_history/, so a list of the snapshots
+// never has them:
 //   ID/PART/HOUR/SEGMENT   the entries of a few seconds. The names alone show whether a chain is complete, and which one has a moment.
 //   index/FORMAT_ID_…      one object for each HOUR, member with other data, and change of keys. Stores cannot list folders without their content.
 // Pure. docs/decisions has the format with its reasons.
@@ -16,8 +17,8 @@ export const historyFolderOf = (destination: Destination, cluster: Parameters<ty
   clusterPrefix(destination, cluster).replace(/\/$/, '_history/');
 
 /**
- * A sequence of backup segments that one recorder has begun, and later ones have continued: PART in the names, and `part` in fields. One cluster ID can have
- * several generations with the same revisions.
+ * A sequence of backup segments that one recorder has begun, and later ones have continued: PART in the names, and
+ * `part` in fields. One cluster ID can have several generations with the same revisions.
  */
 export interface Generation {
   readonly clusterID: string;
@@ -61,14 +62,19 @@ export interface TimeSpan {
   readonly until: number;
 }
 
-/** The metadata of a backup segment, one stored batch of recorded etcd changes. All of it is in the name of the object. */
+/**
+ * The metadata of a backup segment, one stored batch of recorded etcd changes. All of it is in the name of the object.
+ */
 export interface Segment {
   /** Counts from zero in each generation. */
   readonly number: number;
   /** The revision before its first entry, and after its last one. */
   readonly after: bigint;
   readonly last: bigint;
-  /** The last linearizable read that the chain is complete for. Less than that of the segment before only after a clock step. */
+  /**
+   * The last linearizable read that the chain is complete for. Less than that of the segment before only after a clock
+   * step.
+   */
   readonly time: number;
   /** Transactions of this span have a time that is more than 5 s too late. */
   readonly late?: TimeSpan;
@@ -84,8 +90,8 @@ export interface Segment {
 }
 
 /**
- * Whether the backup recorder's clock went back after the segment `previous`: the next segment's span of uncertain write times, `late`, then begins before the
- * time of `previous`.
+ * Whether the backup recorder's clock went back after the segment `previous`: the next segment's span of uncertain
+ * write times, `late`, then begins before the time of `previous`.
  */
 export const followsClockStep = (previous: Pick<Segment, 'time'>, late: TimeSpan | undefined): boolean =>
   late !== undefined && late.from < previous.time;
@@ -127,16 +133,25 @@ export function parseSegmentName(name: string): Segment | undefined {
   };
 }
 
-/** Marks the data of a divergent member as invalid: what came from it after `equalRevision`, and up to `time`, does not count. */
+/**
+ * Marks the data of a divergent member as invalid: what came from it after `equalRevision`, and up to `time`, does not
+ * count.
+ */
 export interface Invalidation extends DivergentMember {
   readonly clusterID: string;
   readonly time: number;
 }
 
-/** The subfolder of a continuous backup with its marker objects: recorded hours, invalidated writes and changes of encryption keys. */
+/**
+ * The subfolder of a continuous backup with its marker objects: recorded hours, invalidated writes and changes of
+ * encryption keys.
+ */
 export const indexFolder = 'index/';
 
-/** The name of the index object that marks an hour with backup segments. It is written before the first segment of the hour, and deleted after the last one. */
+/**
+ * The name of the index object that marks an hour with backup segments. It is written before the first segment of the
+ * hour, and deleted after the last one.
+ */
 export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: HourPartition): string =>
   `${indexFolder}${[historyFormat, clusterID, 'hour', begin, storedCause(cause), hour].join('_')}`;
 
@@ -155,7 +170,10 @@ export const invalidationMarker = ({ clusterID, time, id, equalRevision, name }:
 export const keysMarker = ({ clusterID, time, keys }: KeyChange): string =>
   `${indexFolder}${[historyFormat, clusterID, 'keys', time, keys.join('-')].join('_')}`;
 
-/** What the marker objects of a continuous backup say: its recorded hours, invalidated writes and changes of encryption keys. */
+/**
+ * What the marker objects of a continuous backup say: its recorded hours, invalidated writes and changes of encryption
+ * keys.
+ */
 export interface HistoryIndex {
   /** The oldest first. */
   readonly hours: readonly HourPartition[];
@@ -166,7 +184,10 @@ export interface HistoryIndex {
   readonly hasNewerFormat: boolean;
 }
 
-/** Parses the names of a continuous backup's marker objects into its hours, invalidations and changes of encryption keys. */
+/**
+ * Parses the names of a continuous backup's marker objects into its hours, invalidations and changes of encryption
+ * keys.
+ */
 export function parseHistoryIndex(names: readonly string[]): HistoryIndex {
   const all = <T>(pattern: RegExp, read: (fields: readonly string[]) => T): T[] =>
     names.flatMap((name) => {

@@ -5,7 +5,10 @@ import { recoveryWindows, type RecoveryWindow } from './recovery-windows.ts';
 import { gapsBetween, spansOverlap, unionOfSpans, widenSpan } from './spans.ts';
 import { earliestRestorableTime, type ContinuousRange } from './continuous-ranges.ts';
 
-/** The restorable time range of a continuous backup, and its gaps. The ends of interruptions and late spans are the nearest times that can be restored. */
+/**
+ * The restorable time range of a continuous backup, and its gaps. The ends of interruptions and late spans are the
+ * nearest times that can be restored.
+ */
 export interface RecoveryOverview {
   /** Absent if nothing can be restored. */
   readonly span?: TimeSpan;
@@ -45,8 +48,8 @@ export function recoveryOverviewOf(
 }
 
 /**
- * Why a continuous backup cannot be restored to the times in the gap before this recovery window. Undefined if the backup has all writes of the gap, and only
- * their times are uncertain.
+ * Why a continuous backup cannot be restored to the times in the gap before this recovery window. Undefined if the
+ * backup has all writes of the gap, and only their times are uncertain.
  */
 function gapCauseOf(
   gap: TimeSpan,

@@ -21,7 +21,10 @@ export interface HistoryRead {
   readonly identities: string;
 }
 
-/** Yields the entries up to the recovery target, a segment at a time. Throws an `AgentError` or a StoreError, and never leaves one out. */
+/**
+ * Yields the entries up to the recovery target, a segment at a time. Throws an `AgentError` or a StoreError, and never
+ * leaves one out.
+ */
 export async function* readHistoryEntries(
   catalog: HistoryCatalog,
   reading: HistoryRead,
@@ -42,7 +45,10 @@ export async function* readHistoryEntries(
   }
 }
 
-/** The index of the clock period (a run of continuous backup segments without a backward clock step) that contains the recovery target. */
+/**
+ * The index of the clock period (a run of continuous backup segments without a backward clock step) that contains the
+ * recovery target.
+ */
 function lastPeriodIndex(range: ContinuousRange, target: RecoveryTarget): number {
   if (target.target !== 'Time') return range.periods.length - 1;
   const window = recoveryWindows([range]).findLast((each) => spanContains(each, target.time));
@@ -64,7 +70,9 @@ async function* downloadSegments(catalog: HistoryCatalog, runs: readonly Segment
 const missingHistoryError = (revision: bigint): AgentError =>
   new AgentError('SnapshotNotFound', `The store no longer has all of the history after revision ${revision}.`);
 
-/** How far downloads of backup segments run ahead. Most segments are small, so the time goes into waiting for the store. */
+/**
+ * How far downloads of backup segments run ahead. Most segments are small, so the time goes into waiting for the store.
+ */
 const prefetchLimits = { segments: 16, bytes: 16 * 2 ** 20 };
 
 /** Downloads and yields the backup segments of these runs, all of one hour, in order and with prefetching. */
@@ -92,7 +100,10 @@ async function* downloadHour(catalog: HistoryCatalog, runs: readonly SegmentRun[
   }
 }
 
-/** The backup segments from the beginning of one run to the end of another, by their hash links. The store can have changed since the runs were listed. */
+/**
+ * The backup segments from the beginning of one run to the end of another, by their hash links. The store can have
+ * changed since the runs were listed.
+ */
 function linkSegments(listed: readonly ListedSegment[], first: SegmentRun, last: SegmentRun): readonly ListedSegment[] {
   const byHash = new Map(listed.map((segment) => [segment.hash, segment]));
   const chain: ListedSegment[] = [];

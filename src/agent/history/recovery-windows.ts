@@ -1,6 +1,7 @@
-// Decides which times can be restored, for the status and for each restore. Retention starts from the same continuous ranges, and also keeps what only a
-// revision can name. Pure.
-// Danger avoided: after a wrong clock or a second recorder, a restore to a time brings the data of another time, and nobody notices.
+// Decides which times can be restored, for the status and for each restore. Retention starts from the same continuous
+// ranges, and also keeps what only a revision can name. Pure.
+// Danger avoided: after a wrong clock or a second recorder, a restore to a time brings the data of another time, and
+// nobody notices.
 import { clockSkewToleranceMs, parseTimeMs } from '../../values/time.ts';
 import { observedSpansOf, type ClockPeriod } from './clock-periods.ts';
 import type { TimeSpan } from './names.ts';
@@ -24,8 +25,8 @@ export interface RecoveryWindow extends TimeSpan {
 }
 
 /**
- * The time spans to which a continuous backup can restore. Overlapping ones are of one timeline, and the last one counts.
- * `all`: as `continuousRangesOf` orders them.
+ * The time spans to which a continuous backup can restore. Overlapping ones are of one timeline, and the last one
+ * counts. `all`: as `continuousRangesOf` orders them.
  */
 export function recoveryWindows(all: readonly ContinuousRange[]): readonly RecoveryWindow[] {
   const observedByAny = unionOfSpans(all.flatMap(({ periods }) => observedSpansOf(periods)));
@@ -58,8 +59,9 @@ export function recoveryWindows(all: readonly ContinuousRange[]): readonly Recov
 }
 
 /**
- * The time spans that a continuous backup covers: those that a recorder observed, and the gaps between them in which no recorder ran. If a later recorder ran
- * in a gap, the clock has jumped ahead there, and all times behind the gap are wrong.
+ * The time spans that a continuous backup covers: those that a recorder observed, and the gaps between them in which no
+ * recorder ran. If a later recorder ran in a gap, the clock has jumped ahead there, and all times behind the gap are
+ * wrong.
  */
 function coveredSpans(
   { observed }: ClockPeriod,
@@ -73,8 +75,8 @@ function coveredSpans(
 }
 
 /**
- * The time spans that are ambiguous for a restore, because the recorders' clocks have shown them twice. A short jump ahead looks like a quiet minute, so the
- * margin is that long.
+ * The time spans that are ambiguous for a restore, because the recorders' clocks have shown them twice. A short jump
+ * ahead looks like a quiet minute, so the margin is that long.
  */
 const repeatedClockSpans = (own: ClockPeriod, all: readonly ClockPeriod[]): readonly TimeSpan[] =>
   intersectSpans(own.observed, observedSpansOf(all.filter((other) => other !== own))).map((span) =>
@@ -82,8 +84,8 @@ const repeatedClockSpans = (own: ClockPeriod, all: readonly ClockPeriod[]): read
   );
 
 /**
- * The time spans of a continuous backup whose timestamps are unreliable after a forward clock jump. The evidence: another recorder ended during a gap of this
- * clock period, at a revision that this period reaches only later.
+ * The time spans of a continuous backup whose timestamps are unreliable after a forward clock jump. The evidence:
+ * another recorder ended during a gap of this clock period, at a revision that this period reaches only later.
  */
 function spansAfterClockJump({ observed, runs }: ClockPeriod, others: readonly ContinuousRange[]): readonly TimeSpan[] {
   const gaps = gapsBetween(observed);
@@ -108,7 +110,10 @@ const gapsAfterClockBehind = ({ observed, runs }: ClockPeriod, { bases }: Contin
     ),
   );
 
-/** Whether a recorder's clock was behind: its range has a revision before another recorder saw it, as after the pause of a machine. */
+/**
+ * Whether a recorder's clock was behind: its range has a revision before another recorder saw it, as after the pause of
+ * a machine.
+ */
 function isClockBehind({ runs, last, until }: ContinuousRange, other: ContinuousRange): boolean {
   const reachedAt = Math.max(until, runs.at(-1)?.late?.until ?? 0);
   return (

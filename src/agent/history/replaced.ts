@@ -14,7 +14,8 @@ export const replacedFileName = ({ folder }: Pick<HistoryCatalog, 'folder'>, clu
   `${folder}${clusterID}/replaced.json`;
 
 /**
- * Parses the backup's replaced.json into the cluster that has taken over from `sourceID`. Undefined if the file is malformed or about another cluster. Pure.
+ * Parses the backup's replaced.json into the cluster that has taken over from `sourceID`. Undefined if the file is
+ * malformed or about another cluster. Pure.
  */
 export function parseReplacedFile(text: string, sourceID: string): Successor | undefined {
   const { format: its, clusterID: of, replacedBy } = Object(tryParseJSON(text));
@@ -23,7 +24,10 @@ export function parseReplacedFile(text: string, sourceID: string): Successor | u
   return parseSuccessor(replacementNote(of, { clusterID, name }), sourceID);
 }
 
-/** Reads which cluster has taken over from this one. `ifRefused`: the answer if the credentials cannot read. Throws only while the store is unreachable. */
+/**
+ * Reads which cluster has taken over from this one. `ifRefused`: the answer if the credentials cannot read. Throws only
+ * while the store is unreachable.
+ */
 export async function readSuccessor(
   catalog: HistoryCatalog,
   sourceID: string,
@@ -40,7 +44,10 @@ export async function readSuccessor(
   }
 }
 
-/** Records in the backup store's replaced.json which cluster has taken over from this one. Overwrites a file that says something else. */
+/**
+ * Records in the backup store's replaced.json which cluster has taken over from this one. Overwrites a file that says
+ * something else.
+ */
 export async function writeSuccessor(catalog: HistoryCatalog, sourceID: string, replacedBy: Successor): Promise<void> {
   const name = replacedFileName(catalog, sourceID);
   const bytes = Buffer.from(

@@ -1,4 +1,5 @@
-// Converts history entries to raft requests, for an etcd that was restored from a snapshot. The requests have no header yet.
+// Converts history entries to raft requests, for an etcd that was restored from a snapshot. The requests have no header
+// yet.
 import { randomBytes } from 'node:crypto';
 import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import type { AuthEntry } from '../../etcd/auth.ts';
@@ -19,7 +20,10 @@ export interface LeasesAndAuth {
   readonly auth: readonly AuthEntry[];
 }
 
-/** Converts continuous backup entries to etcd's internal raft requests for a replay, and tracks the leases, users and roles that result. */
+/**
+ * Converts continuous backup entries to etcd's internal raft requests for a replay, and tracks the leases, users and
+ * roles that result.
+ */
 export class RaftRequestBuilder {
   readonly #leases: Set<bigint>;
   #auth: readonly AuthEntry[];
@@ -57,8 +61,9 @@ export class RaftRequestBuilder {
   }
 
   /**
-   * The requests that set the users and roles, to be sent after the last entry. Not earlier, because an entry that is older than the base would delete a user
-   * of the base, and so its password. A user that the base lacks gets a password that nobody knows.
+   * The requests that set the users and roles, to be sent after the last entry. Not earlier, because an entry that is
+   * older than the base would delete a user of the base, and so its password. A user that the base lacks gets a
+   * password that nobody knows.
    */
   finalAuthRequests(): readonly Uint8Array[] {
     const have = this.#auth;
@@ -81,7 +86,9 @@ export class RaftRequestBuilder {
   }
 }
 
-/** The raft requests that turn the users and roles `have` into `wanted`. A new user gets a password that nobody knows. */
+/**
+ * The raft requests that turn the users and roles `have` into `wanted`. A new user gets a password that nobody knows.
+ */
 export function authChangeRequests(have: readonly AuthEntry[], wanted: readonly AuthEntry[]): readonly Uint8Array[] {
   const removed = subtractEntries(have, wanted).sort(
     (a, b) => authDependencyOrder.indexOf(b.kind) - authDependencyOrder.indexOf(a.kind),
@@ -92,7 +99,10 @@ export function authChangeRequests(have: readonly AuthEntry[], wanted: readonly 
   return [...removed.map(removeRequest), ...added.map(addRequest)].map(encodeRaftRequest);
 }
 
-/** The order in which etcd's roles, permissions, users and role grants are created. Each kind needs only those before it. */
+/**
+ * The order in which etcd's roles, permissions, users and role grants are created. Each kind needs only those before
+ * it.
+ */
 const authDependencyOrder: readonly AuthEntry['kind'][] = ['Role', 'Permission', 'User', 'UserRole', 'Enabled'];
 
 /** A canonical string for a user, role or permission entry, for comparing sets of them. */

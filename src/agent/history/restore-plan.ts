@@ -38,8 +38,8 @@ export type Unrestorable =
   | { readonly kind: 'Unclear'; readonly timelines: readonly Timeline[] };
 
 /**
- * Chooses the base and range for a recovery target, or says why there are none. `Newest` is the end of the last range with a base. A snapshot can be newer than
- * that, and the cluster can be a new and empty one.
+ * Chooses the base and range for a recovery target, or says why there are none. `Newest` is the end of the last range
+ * with a base. A snapshot can be newer than that, and the cluster can be a new and empty one.
  */
 export function planRestore(all: readonly ContinuousRange[], target: RecoveryTarget): RestorePlan | Unrestorable {
   if (target.target === 'Newest') return planToNewest(all);
@@ -51,7 +51,10 @@ const timelinesOf = (ranges: readonly ContinuousRange[]): readonly Timeline[] =>
   ...new Set(ranges.map(({ timeline }) => timeline)),
 ];
 
-/** Chooses the base snapshot and range for a restore to the latest point of the continuous backup, or says why that is impossible or ambiguous. */
+/**
+ * Chooses the base snapshot and range for a restore to the latest point of the continuous backup, or says why that is
+ * impossible or ambiguous.
+ */
 function planToNewest(all: readonly ContinuousRange[]): RestorePlan | Unrestorable {
   const range = all.findLast(({ bases }) => bases.length > 0);
   const base = range?.bases.at(-1);
@@ -74,18 +77,22 @@ function isPossiblyNewer(other: ContinuousRange, newest: ContinuousRange): boole
 }
 
 /**
- * Whether a range of the continuous backup began after another one of the same cluster ID had ended. The time of its first segment alone proves nothing,
- * because that clock can have been ahead. So the order of the generations, or the times of all its segments, must agree.
+ * Whether a range of the continuous backup began after another one of the same cluster ID had ended. The time of its
+ * first segment alone proves nothing, because that clock can have been ahead. So the order of the generations, or the
+ * times of all its segments, must agree.
  */
 const wasRecordedAfter = (range: ContinuousRange, other: ContinuousRange): boolean =>
   (range.part.begin > other.part.begin ? range.since : range.times.from) > other.times.until;
 
-/** The most that the timelines of a cluster and its successor can overlap. Clocks that differ by more make `BackedUp` False. */
+/**
+ * The most that the timelines of a cluster and its successor can overlap. Clocks that differ by more make `BackedUp`
+ * False.
+ */
 export const maxHandoverMs = 30_000;
 
 /**
- * Whether the backup timeline `later` follows `earlier` despite a short overlap. After a restore in place, the new recorder can have a clock that is a little
- * behind. The jump of revisions tells which cluster came later.
+ * Whether the backup timeline `later` follows `earlier` despite a short overlap. After a restore in place, the new
+ * recorder can have a clock that is a little behind. The jump of revisions tells which cluster came later.
  */
 const isSuccessor = (later: Timeline, earlier: Timeline): boolean =>
   earlier.from < later.from &&
@@ -156,8 +163,8 @@ const outsideHistory = (before: RestorablePoint | undefined, after: RestorablePo
 });
 
 /**
- * An upper bound for the etcd revision that a point-in-time recovery reaches. Not exact for a target time: the listing only has the last revision of each run
- * of segments.
+ * An upper bound for the etcd revision that a point-in-time recovery reaches. Not exact for a target time: the listing
+ * only has the last revision of each run of segments.
  */
 export function highestRevisionOf({ base, range, target }: RestorePlan): bigint {
   if (target.target === 'Revision') return target.revision;

@@ -8,7 +8,8 @@ export interface ListedSegment extends Segment {
 }
 
 /**
- * Consecutive backup segments of one hour, summarized as one item. `number`, `after` and `before` are those of the first one, and the rest is that of `end`.
+ * Consecutive backup segments of one hour, summarized as one item. `number`, `after` and `before` are those of the
+ * first one, and the rest is that of `end`.
  */
 export interface SegmentRun extends HourPartition {
   readonly number: number;
@@ -22,7 +23,8 @@ export interface SegmentRun extends HourPartition {
 }
 
 /**
- * The longest time between two backup segments of a running recorder, which stores one each minute. Between segments that are further apart, possibly none ran.
+ * The longest time between two backup segments of a running recorder, which stores one each minute. Between segments
+ * that are further apart, possibly none ran.
  */
 export const maxSegmentDistanceMs = 70_000;
 
@@ -47,7 +49,10 @@ export interface RunBoundaries {
   readonly isContinued: (hash: string) => boolean;
 }
 
-/** Merges consecutive segments into runs. Keeps every branch: two recorders can continue the same segment. A run ends where the chain branches. */
+/**
+ * Merges consecutive segments into runs. Keeps every branch: two recorders can continue the same segment. A run ends
+ * where the chain branches.
+ */
 export function condenseIntoRuns(
   hour: HourPartition,
   segments: readonly ListedSegment[],

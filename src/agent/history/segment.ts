@@ -1,5 +1,5 @@
-// The bytes of a segment: its entries as one frame of zstd, in age if there are recipients. One entry can take a fifth of an agent's memory, so the
-// uncompressed bytes are never copied.
+// The bytes of a segment: its entries as one frame of zstd, in age if there are recipients. One entry can take a fifth
+// of an agent's memory, so the uncompressed bytes are never copied.
 import { createHash } from 'node:crypto';
 import { constants, createZstdCompress, zstdDecompressSync } from 'node:zlib';
 import { errorMessage } from '../../errors.ts';
@@ -15,7 +15,10 @@ export interface PackedSegment {
   readonly bytes: Uint8Array;
 }
 
-/** Encodes, compresses, optionally encrypts and hashes recorded etcd changes into one segment file of the continuous backup. */
+/**
+ * Encodes, compresses, optionally encrypts and hashes recorded etcd changes into one segment file of the continuous
+ * backup.
+ */
 export async function packSegment(
   about: Omit<Segment, 'hash' | 'isEncrypted'>,
   entries: readonly HistoryEntry[],
@@ -30,7 +33,10 @@ export async function packSegment(
   return { segment: { ...unhashed, hash: segmentHash(unhashed, bytes) }, bytes };
 }
 
-/** Verifies, decrypts and decodes a segment: all of its entries, or an `AgentError`. `identities`: a folder with the identities of age. */
+/**
+ * Verifies, decrypts and decodes a segment: all of its entries, or an `AgentError`. `identities`: a folder with the
+ * identities of age.
+ */
 export async function unpackSegment(
   { segment, bytes }: PackedSegment,
   identities: string,
@@ -65,11 +71,17 @@ async function* compress(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
   yield* stream.end();
 }
 
-/** Decompresses a backup segment into one buffer. With a smaller `chunkSize`, zlib would join its chunks in a second one. */
+/**
+ * Decompresses a backup segment into one buffer. With a smaller `chunkSize`, zlib would join its chunks in a second
+ * one.
+ */
 const decompress = (frame: Uint8Array): Buffer =>
   zstdDecompressSync(frame, { chunkSize: largeContentSize(frame) + constants.Z_DEFAULT_CHUNK });
 
-/** The content size in the header of a zstd frame without a dictionary, if it has four bytes (RFC 8878, 3.1.1.1). Otherwise zero. */
+/**
+ * The content size in the header of a zstd frame without a dictionary, if it has four bytes (RFC 8878, 3.1.1.1).
+ * Otherwise zero.
+ */
 function largeContentSize(frame: Uint8Array): number {
   const header = Buffer.from(frame.subarray(0, 10));
   const descriptor = header.readUInt8(4);

@@ -11,7 +11,9 @@ export const spansOverlap = (a: TimeSpan, b: TimeSpan): boolean =>
 /** Moves both ends of a time span outwards. With -1, the result is the span without its ends. */
 export const widenSpan = ({ from, until }: TimeSpan, ms: number): TimeSpan => ({ from: from - ms, until: until + ms });
 
-/** Merges time spans that overlap or are at most `maxDistanceMs` apart. The result is sorted, and has no empty spans. */
+/**
+ * Merges time spans that overlap or are at most `maxDistanceMs` apart. The result is sorted, and has no empty spans.
+ */
 export function unionOfSpans(spans: readonly TimeSpan[], maxDistanceMs = 1): readonly TimeSpan[] {
   const merged: TimeSpan[] = [];
   for (const span of spans.filter(({ from, until }) => from <= until).sort((a, b) => a.from - b.from)) {
@@ -22,7 +24,10 @@ export function unionOfSpans(spans: readonly TimeSpan[], maxDistanceMs = 1): rea
   return merged;
 }
 
-/** The time spans in `sorted` that overlap the span. `sorted`: as `unionOfSpans` returns it. A backup can have 10,000 spans, so this is a binary search. */
+/**
+ * The time spans in `sorted` that overlap the span. `sorted`: as `unionOfSpans` returns it. A backup can have 10,000
+ * spans, so this is a binary search.
+ */
 export function overlappingSpans(sorted: readonly TimeSpan[], span: TimeSpan): readonly TimeSpan[] {
   const firstWhere = (isSo: (each: TimeSpan) => boolean): number => {
     let low = 0;

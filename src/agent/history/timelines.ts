@@ -1,5 +1,5 @@
-// Groups branches into timelines, and orders both. In one timeline, a revision always has the same data. Each restore begins another one,
-// and so do volumes that go back in time. Pure.
+// Groups branches into timelines, and orders both. In one timeline, a revision always has the same data. Each restore
+// begins another one, and so do volumes that go back in time. Pure.
 // Danger avoided: what a stale recorder wrote last, or under a clock that was ahead, counts as the newest data.
 import type { HistoryBranch } from './branches.ts';
 import { clockPeriodsOf, observedSpansOf, type ClockPeriod } from './clock-periods.ts';
@@ -8,24 +8,33 @@ import { maxSegmentDistanceMs, splitWhere } from './runs.ts';
 import { spanContains, widenSpan } from './spans.ts';
 
 /**
- * A lineage of a cluster's data in the continuous backup, as in PostgreSQL: within it, a revision always has the same data.
- * Its times are those at which the recording agent saw its first and its last revision.
+ * A lineage of a cluster's data in the continuous backup, as in PostgreSQL: within it, a revision always has the same
+ * data. Its times are those at which the recording agent saw its first and its last revision.
  */
 export interface Timeline extends TimeSpan {
   readonly clusterID: string;
-  /** The `begin` of its first generation. A recorder chooses it later than all times that it knows of the timeline before, whatever its clock says. */
+  /**
+   * The `begin` of its first generation. A recorder chooses it later than all times that it knows of the timeline
+   * before, whatever its clock says.
+   */
   readonly begin: number;
   readonly last: bigint;
 }
 
-/** An unbroken chain of continuous backup segments in one timeline. `periods` splits it wherever the recorder's clock went back. */
+/**
+ * An unbroken chain of continuous backup segments in one timeline. `periods` splits it wherever the recorder's clock
+ * went back.
+ */
 export interface TimelineBranch extends HistoryBranch {
   /** The same object for all of its branches. */
   readonly timeline: Timeline;
   readonly periods: readonly ClockPeriod[];
 }
 
-/** Orders branches of the backup history by last revision, then by time. Revisions come first, because they need no clock. */
+/**
+ * Orders branches of the backup history by last revision, then by time. Revisions come first, because they need no
+ * clock.
+ */
 export const byProgress = (
   a: Pick<HistoryBranch, 'last' | 'until'>,
   b: Pick<HistoryBranch, 'last' | 'until'>,
@@ -35,8 +44,8 @@ export const byProgress = (
 export const recencyOf = ({ begin, until }: Timeline): number => Math.max(begin, until);
 
 /**
- * Groups the branches of a continuous backup into timelines, in which a revision always has the same data. The timeline that ends last comes last, and in each
- * timeline the branch that reaches furthest.
+ * Groups the branches of a continuous backup into timelines, in which a revision always has the same data. The timeline
+ * that ends last comes last, and in each timeline the branch that reaches furthest.
  */
 export function groupIntoTimelines(branches: readonly HistoryBranch[], now: number): readonly TimelineBranch[] {
   const clusters = [...Map.groupBy(branches, ({ part }) => part.clusterID).values()].map((ofCluster) => {
@@ -49,7 +58,10 @@ export function groupIntoTimelines(branches: readonly HistoryBranch[], now: numb
   return clusters.sort((a, b) => endOf(a) - endOf(b)).flat();
 }
 
-/** Whether a branch of the continuous backup begins a new timeline, because the cluster's data has diverged from what was recorded. */
+/**
+ * Whether a branch of the continuous backup begins a new timeline, because the cluster's data has diverged from what
+ * was recorded.
+ */
 const beginsTimeline = (branch: HistoryBranch, previous: HistoryBranch, all: readonly HistoryBranch[]): boolean =>
   branch.part.begin !== previous.part.begin &&
   branch.part.cause === 'Diverged' &&
@@ -58,8 +70,8 @@ const beginsTimeline = (branch: HistoryBranch, previous: HistoryBranch, all: rea
   !all.some((other) => isDuplicateBranch(branch, other));
 
 /**
- * Whether a branch of the continuous backup only repeats the writes of `other`. That happens when a replaced recorder still runs, and detects diverged data
- * after its successor did.
+ * Whether a branch of the continuous backup only repeats the writes of `other`. That happens when a replaced recorder
+ * still runs, and detects diverged data after its successor did.
  */
 const isDuplicateBranch = (branch: HistoryBranch, other: HistoryBranch): boolean =>
   other.part.cause === 'Diverged' &&

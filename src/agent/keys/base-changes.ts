@@ -1,4 +1,5 @@
-// Reads the changes of some keys in a database file, a page at a time. Etcd keeps each change under its revision, so the oldest comes first.
+// Reads the changes of some keys in a database file, a page at a time. Etcd keeps each change under its revision, so
+// the oldest comes first.
 import { open } from 'node:fs/promises';
 import { readerOf, readKeyValue, type KeyMutation } from '../../etcd/txn-bytes.ts';
 import { isTombstone, readKeyPages } from '../formats/key-bucket.ts';

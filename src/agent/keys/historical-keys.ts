@@ -1,4 +1,5 @@
-// The keys at the recovery target, and which of them were modified since the preview. In a SQLite file, because a prefix can be larger than the memory.
+// The keys at the recovery target, and which of them were modified since the preview. In a SQLite file, because a
+// prefix can be larger than the memory.
 import { DatabaseSync, type SQLOutputValue, type StatementSync } from 'node:sqlite';
 import type { KeyMutation, LeasedValue } from '../../etcd/txn-bytes.ts';
 import { collectGarbageAfter } from '../heap.ts';
@@ -28,7 +29,10 @@ export class HistoricalKeyStore implements Disposable {
   /** No key was ever larger, by `estimatedKeyBytes`. */
   #largestKeyBytes = 0;
 
-  /** Creates the database. The file ends with the Pod, so it needs no journal. The Pod has no writable folder for SQLite's temporary files. */
+  /**
+   * Creates the database. The file ends with the Pod, so it needs no journal. The Pod has no writable folder for
+   * SQLite's temporary files.
+   */
   constructor(path: string) {
     this.#database = new DatabaseSync(path);
     this.#database.exec(`
@@ -104,14 +108,18 @@ export class HistoricalKeyStore implements Disposable {
   }
 }
 
-/** The SQL statements for the temporary database of a key restore. SQLite compares bytes as etcd does, and each text is less than all bytes. */
+/**
+ * The SQL statements for the temporary database of a key restore. SQLite compares bytes as etcd does, and each text is
+ * less than all bytes.
+ */
 const sqlStatements = {
   put: 'INSERT OR REPLACE INTO keys VALUES (?, ?, ?)',
   remove: 'DELETE FROM keys WHERE key = ?',
   // An empty value can be stored as NULL.
   batchBytes: `SELECT total(size) AS bytes
     FROM (SELECT length(key) + ifnull(length(value), 0) + ${keyOverheadBytes} AS size FROM keys WHERE key > ? ORDER BY key LIMIT ?)`,
-  // One row for a whole batch: Node's work for each row and BLOB costs more than the query. The caller sorts: an ordered aggregate copies each value again.
+  // One row for a whole batch: Node's work for each row and BLOB costs more than the query. The caller sorts: an
+  // ordered aggregate copies each value again.
   batch: `SELECT json_group_array(json_array(length(key), ifnull(length(value), 0), CAST(lease AS TEXT))) AS layout,
       CAST(group_concat(key, '') AS BLOB) AS keys, CAST(group_concat(value, '') AS BLOB) AS contents
     FROM (SELECT * FROM keys WHERE key > ? ORDER BY key LIMIT ?)`,

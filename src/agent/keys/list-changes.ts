@@ -52,8 +52,8 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
 const timeLimitOf = ({ time }: ListChangesTask): number => (time === undefined ? Infinity : parseTimeMs(time));
 
 /**
- * Splits a range of the continuous backup into one range per hour. Stops at the revision where a `later` range of the same timeline begins, so no change is
- * listed twice.
+ * Splits a range of the continuous backup into one range per hour. Stops at the revision where a `later` range of the
+ * same timeline begins, so no change is listed twice.
  */
 function splitIntoHours(range: ContinuousRange, later: readonly ContinuousRange[]): readonly ContinuousRange[] {
   const last = later
@@ -70,7 +70,10 @@ function splitIntoHours(range: ContinuousRange, later: readonly ContinuousRange[
   });
 }
 
-/** Reads the last puts and deletes of one key from a range of the continuous backup, the oldest first. Keeps one more than the result can list. */
+/**
+ * Reads the last puts and deletes of one key from a range of the continuous backup, the oldest first. Keeps one more
+ * than the result can list.
+ */
 async function readChanges(
   catalog: HistoryCatalog,
   continuousRange: ContinuousRange,
@@ -97,7 +100,10 @@ async function readChanges(
   return found;
 }
 
-/** Converts a put or delete in the continuous backup to an item for the status of a ListChanges operation, without the value. */
+/**
+ * Converts a put or delete in the continuous backup to an item for the status of a ListChanges operation, without the
+ * value.
+ */
 function toListedChange(entry: HistoryEntry, { put }: KeyMutation): ListedChange {
   const when = { time: rfc3339(entry.time), revision: Number(entry.revision) };
   if (put === undefined) return { ...when, type: 'Delete' };

@@ -25,19 +25,26 @@ export interface LiveValues {
   readonly bytes: number;
 }
 
-/** The connection for the etcd calls of one batch of a key restore, and their common deadline as a time in milliseconds. */
+/**
+ * The connection for the etcd calls of one batch of a key restore, and their common deadline as a time in milliseconds.
+ */
 export interface BatchCalls {
   readonly connection: MemberConnection;
   readonly deadline: number;
 }
 
-/** The most bytes that a read of several keys can return. Their values can be far larger now than at the recovery target. */
+/**
+ * The most bytes that a read of several keys can return. Their values can be far larger now than at the recovery
+ * target.
+ */
 export const maxReadBytes = 8 * 2 ** 20;
 
 /** The reused buffer in which the etcd requests of a key restore are encoded. */
 const requestWriter = new ByteWriter();
 
-/** Reads the current values of these keys from the running cluster, in one transaction. Can throw `ResponseTooLarge`. */
+/**
+ * Reads the current values of these keys from the running cluster, in one transaction. Can throw `ResponseTooLarge`.
+ */
 export async function readLiveKeys(
   { connection, deadline }: BatchCalls,
   keys: readonly HistoricalKey[],
@@ -92,7 +99,10 @@ export interface ConditionalWrite extends HistoricalKey {
   readonly modRevision: bigint;
 }
 
-/** Writes all keys or none, in one transaction, and resolves to its revision. Undefined: a key has changed since it was read, or a lease has ended. */
+/**
+ * Writes all keys or none, in one transaction, and resolves to its revision. Undefined: a key has changed since it was
+ * read, or a lease has ended.
+ */
 export async function writeKeysIfUnchanged(
   { connection, deadline }: BatchCalls,
   writes: readonly ConditionalWrite[],
@@ -116,8 +126,8 @@ function writeComparison({ key, modRevision }: ConditionalWrite): void {
 }
 
 /**
- * Which request limit of etcd this error reports. Etcd does not tell its `max-txn-ops` and `max-request-bytes`, and each member can have other ones than the
- * spec.
+ * Which request limit of etcd this error reports. Etcd does not tell its `max-txn-ops` and `max-request-bytes`, and
+ * each member can have other ones than the spec.
  */
 export function exceededLimitOf(error: unknown): 'keys' | 'bytes' | undefined {
   const { message } = toEtcdError('write', error);

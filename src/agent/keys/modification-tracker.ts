@@ -1,4 +1,5 @@
-// Learns which keys somebody has written or deleted since the preview. A deleted key has no revision that a transaction could compare.
+// Learns which keys somebody has written or deleted since the preview. A deleted key has no revision that a transaction
+// could compare.
 // Danger avoided: a client deletes a key on purpose after the preview, and the restore brings it back.
 import { AgentError } from '../failure.ts';
 import { revisionsPerResponse } from '../history/follow/backlog.ts';
@@ -25,7 +26,10 @@ export interface KeyRestoreContext {
 /** How long the watch for keys that were modified since a key restore's preview can send nothing. */
 const watchIdleTimeoutMs = 60_000;
 
-/** Marks the keys that were written or deleted since the preview of a key restore, from a watch or from the continuous backup. */
+/**
+ * Marks the keys that were written or deleted since the preview of a key restore, from a watch or from the continuous
+ * backup.
+ */
 export class ModificationTracker {
   readonly #context: KeyRestoreContext;
   /** `old` knows all modifications up to this revision. */
@@ -45,7 +49,10 @@ export class ModificationTracker {
     if (this.#watch === undefined && revision === this.#trackedRevision + 1n) this.#trackedRevision = revision;
   }
 
-  /** Marks all keys that were modified up to this revision. Call it right after a linearizable read that had this revision. */
+  /**
+   * Marks all keys that were modified up to this revision. Call it right after a linearizable read that had this
+   * revision.
+   */
   async trackUpTo(revision: bigint): Promise<void> {
     if (revision < this.#trackedRevision)
       throw stalePreviewError(
@@ -81,7 +88,10 @@ export class ModificationTracker {
     return withIdleTimeout(connection.watch(this.#trackedRevision + 1n), watchIdleTimeoutMs, silent);
   }
 
-  /** Reads modifications from the history instead: etcd keeps revisions for some minutes, and a person can think for longer. */
+  /**
+   * Reads modifications from the history instead: etcd keeps revisions for some minutes, and a person can think for
+   * longer.
+   */
   async #readHistory(): Promise<void> {
     const { task, tools } = this.#context;
     const catalog = historyCatalogOf(task, tools);

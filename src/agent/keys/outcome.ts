@@ -1,4 +1,5 @@
-// Decides what becomes of each key of the recovery target, and counts the outcomes for the status. Values never get there.
+// Decides what becomes of each key of the recovery target, and counts the outcomes for the status. Values never get
+// there.
 // Danger avoided: the restore replaces what a client has written, or brings back what a client has deleted on purpose.
 import { isUtf8 } from 'node:buffer';
 import type { KeyRestoreOutcome } from '../../crd/schema/keys.ts';
@@ -32,7 +33,10 @@ export function decideKey({ now, isTouched, hasLeaseEnded }: KeyFacts, overwrite
   return { outcome: now === undefined ? 'missing' : 'changed', writes: true };
 }
 
-/** How many key names the result of a key restore lists for each outcome. The answer of an agent has 4,096 bytes for five groups. */
+/**
+ * How many key names the result of a key restore lists for each outcome. The answer of an agent has 4,096 bytes for
+ * five groups.
+ */
 const nameListLimits = { names: 20, bytes: 600 };
 
 /** Counts the keys of a key restore by outcome, and keeps a few names of each group for the status. */

@@ -18,7 +18,10 @@ import type { KeySelection } from './key-range.ts';
 import type { HistoryTaskFields, RestoreKeysTask } from '../protocol/keys-task.ts';
 import type { HistoricalKeyStore } from './historical-keys.ts';
 
-/** The dependencies of the agent tasks RestoreKeys and ListChanges, which read keys from a continuous backup: those for a download, and a clock. */
+/**
+ * The dependencies of the agent tasks RestoreKeys and ListChanges, which read keys from a continuous backup: those for
+ * a download, and a clock.
+ */
 export interface KeysTools extends FetchTools {
   readonly now: () => number;
 }
@@ -28,8 +31,8 @@ export const historyCatalogOf = ({ destination, cluster }: HistoryTaskFields, { 
   new HistoryCatalog(store, destination, cluster);
 
 /**
- * Lists the backup segments and snapshots of only those cluster IDs that this EtcdCluster has had, so that no keys of an earlier EtcdCluster with the same name
- * are restored.
+ * Lists the backup segments and snapshots of only those cluster IDs that this EtcdCluster has had, so that no keys of
+ * an earlier EtcdCluster with the same name are restored.
  */
 export async function listOwnHistory(
   catalog: HistoryCatalog,
@@ -45,14 +48,14 @@ export async function listOwnHistory(
 }
 
 /**
- * How long a key restore waits for the backup to reach its target, beyond the recorder's usual delay, by kind of target. The recorder of a cluster without
- * writes stores only once a minute that time has passed.
+ * How long a key restore waits for the backup to reach its target, beyond the recorder's usual delay, by kind of
+ * target. The recorder of a cluster without writes stores only once a minute that time has passed.
  */
 const extraWaitMs = { Newest: 0, Revision: clockSkewToleranceMs, Time: 60_000 + clockSkewToleranceMs };
 
 /**
- * Lists the continuous backup, and polls until it reaches the recovery target: the latest writes can still be uploading. After the usual upload delay and a
- * margin, returns what is there.
+ * Lists the continuous backup, and polls until it reaches the recovery target: the latest writes can still be
+ * uploading. After the usual upload delay and a margin, returns what is there.
  */
 export async function listOnceCaughtUp(
   catalog: HistoryCatalog,
@@ -73,8 +76,8 @@ export async function listOnceCaughtUp(
 }
 
 /**
- * Loads the selected etcd keys, as they were at the recovery target, from the continuous backup into the temporary database `old`. Throws an `AgentError` for a
- * target that a full restore would refuse too.
+ * Loads the selected etcd keys, as they were at the recovery target, from the continuous backup into the temporary
+ * database `old`. Throws an `AgentError` for a target that a full restore would refuse too.
  */
 export async function loadKeysAtTarget(
   task: RestoreKeysTask,

@@ -1,5 +1,6 @@
-// Restores keys of a recovery target into the running cluster, or only previews what that would change. In batches: read, decide, write. An agent keeps
-// nothing: the next one finds in the cluster what is done. Why like this: docs/decisions/0034-keys-from-a-history.md
+// Restores keys of a recovery target into the running cluster, or only previews what that would change. In batches:
+// read, decide, write. An agent keeps nothing: the next one finds in the cluster what is done. Why like this:
+// docs/decisions/0034-keys-from-a-history.md
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { KeyRestoreOutcome } from '../../crd/schema/keys.ts';
@@ -71,8 +72,8 @@ const retryBackOff = { firstMs: 2_000, maxMs: 30_000 };
 const maxRetries = 5;
 
 /**
- * Runs a key restore, and retries it on a new connection after a transient etcd error, such as a timeout or a member's restart. The backup is not downloaded
- * again.
+ * Runs a key restore, and retries it on a new connection after a transient etcd error, such as a timeout or a member's
+ * restart. The backup is not downloaded again.
  */
 async function restoreWithRetries(
   source: SourceCluster,
@@ -93,7 +94,10 @@ async function restoreWithRetries(
   }
 }
 
-/** One deadline for the read and the write of a key restore's batch. So an agent that was frozen does not write what it has decided long ago. */
+/**
+ * One deadline for the read and the write of a key restore's batch. So an agent that was frozen does not write what it
+ * has decided long ago.
+ */
 const batchDeadlineMs = 20_000;
 
 /** How many keys of the recovery target one count of the live keys spans. */
@@ -158,7 +162,10 @@ export class KeyRestorer {
     });
   }
 
-  /** Reads, decides and writes one batch. False: a client was faster. The next attempt leaves its key alone, so the attempts come to an end. */
+  /**
+   * Reads, decides and writes one batch. False: a client was faster. The next attempt leaves its key alone, so the
+   * attempts come to an end.
+   */
   async #restoreBatch(keys: readonly HistoricalKey[]): Promise<boolean> {
     const call = this.#context.connection.call(batchDeadlineMs);
     const calls = { connection: this.#context.connection, deadline: Date.now() + batchDeadlineMs };
@@ -224,7 +231,10 @@ export class KeyRestorer {
     return this.#status.response;
   }
 
-  /** Shrinks the batch after a request or response that was too large, or counts a single key as too large. True: the keys are done with. */
+  /**
+   * Shrinks the batch after a request or response that was too large, or counts a single key as too large. True: the
+   * keys are done with.
+   */
   #handleRequestLimit(keys: readonly HistoricalKey[], error: unknown): boolean {
     if (error instanceof ResponseTooLarge) {
       this.#batchKeys = 1;

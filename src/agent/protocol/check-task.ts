@@ -8,13 +8,16 @@ export interface CheckTask {
   /** In hexadecimal. The agent writes to no other cluster. */
   readonly clusterID: string;
   readonly voters: readonly CheckedVoter[];
-  /** Present if the members have https: a name in the certificate of each. The own certificate is in `memberCertificateFolder`. */
+  /**
+   * Present if the members have https: a name in the certificate of each. The own certificate is in
+   * `memberCertificateFolder`.
+   */
   readonly serverName?: string;
   readonly writesPerSecond: number;
   readonly durationMs: number;
   /**
-   * Kubernetes sends SIGTERM before each kill, and a leader that gets it hands over. But first it waits for open calls. So the agent keeps one
-   * open at each member, and the kill comes first.
+   * Kubernetes sends SIGTERM before each kill, and a leader that gets it hands over. But first it waits for open calls.
+   * So the agent keeps one open at each member, and the kill comes first.
    */
   readonly holdsMembers: boolean;
 }
@@ -28,7 +31,10 @@ export interface CheckedVoter {
 /** The throughput and latency that a performance check has measured. Times are milliseconds. */
 export interface WriteStatistics {
   readonly acknowledged: number;
-  /** Writes without an acknowledgement, also those for which no member was available. Such a write is possibly stored, and never counts as lost. */
+  /**
+   * Writes without an acknowledgement, also those for which no member was available. Such a write is possibly stored,
+   * and never counts as lost.
+   */
   readonly unanswered: number;
   readonly writesPerSecond: number;
   /** Latency, from when a write was due until its response. */

@@ -1,23 +1,32 @@
-// The protocol between the operator and the feeder, the replication agent of a standby. The feeder runs until its Pod is stopped. It never exits on an error,
-// and reports it in its state. Times are RFC 3339, revisions and terms are decimal digits, IDs are hexadecimal.
+// The protocol between the operator and the feeder, the replication agent of a standby. The feeder runs until its Pod
+// is stopped. It never exits on an error, and reports it in its state. Times are RFC 3339, revisions and terms are
+// decimal digits, IDs are hexadecimal.
 import type { DatabaseSpace } from '../../etcd/standby-space.ts';
 import type { RestoreVolumePaths } from './volume.ts';
 
-/** The port on which the feeder serves the operator and the restore Pods. Both sides authenticate with a pre-shared key. */
+/**
+ * The port on which the feeder serves the operator and the restore Pods. Both sides authenticate with a pre-shared key.
+ */
 export const feederPort = 2390;
 
 /**
- * Where the Pod of the feeder (replication agent) mounts its Secrets and its writable volume. A Secret that is missing must not keep the Pod from starting: the
- * feeder names it, and reads it when it comes.
+ * Where the Pod of the feeder (replication agent) mounts its Secrets and its writable volume. A Secret that is missing
+ * must not keep the Pod from starting: the feeder names it, and reads it when it comes.
  */
 export const feederFolders = {
   /** Has the file `feederKeyFile`. Also in a restore Pod. */
   key: '/run/etcd-operator/feeder',
   /** Has the file `sourcePasswordFile`. */
   password: '/run/etcd-operator/source-password',
-  /** ca.crt, and tls.crt with tls.key. Without the first, public CAs count. Without the others, the feeder shows no certificate. */
+  /**
+   * ca.crt, and tls.crt with tls.key. Without the first, public CAs count. Without the others, the feeder shows no
+   * certificate.
+   */
   sourceTLS: '/run/etcd-operator/source-tls',
-  /** The certificate of the votes, as server and as client: tls.crt, tls.key and ca.crt. Only read if the peer URLs have https. */
+  /**
+   * The certificate of the votes, as server and as client: tls.crt, tls.key and ca.crt. Only read if the peer URLs have
+   * https.
+   */
   peer: '/run/etcd-operator/peer',
   /** Writable, for one snapshot and the writes that the standby does not have yet. A restart needs nothing of it. */
   work: '/run/etcd-operator/work',
@@ -29,15 +38,18 @@ export const feederKeyFile = 'key';
 export const sourcePasswordFile = 'password';
 
 /**
- * The task of a feeder, the agent that replicates a source etcd to a standby. Nothing here changes when the standby starts over from a new base: orders name
- * the members.
+ * The task of a feeder, the agent that replicates a source etcd to a standby. Nothing here changes when the standby
+ * starts over from a new base: orders name the members.
  */
 export interface FeedTask {
   readonly kind: 'Feed';
   /** Higher than that of each earlier feeder of this EtcdCluster. */
   readonly number: number;
   readonly source: {
-    /** One URL can lead to several members. If none leads to the source any more, the feeder tries the members that it has seen. */
+    /**
+     * One URL can lead to several members. If none leads to the source any more, the feeder tries the members that it
+     * has seen.
+     */
     readonly urls: readonly string[];
     /** Present if the spec names a Secret with a password. */
     readonly username?: string;
@@ -51,14 +63,17 @@ export interface FeedTask {
 }
 
 /**
- * The agent's task to download a standby's base snapshot from the feeder (replication agent), in place of the task Fetch. Etcd's restore command follows,
- * without a revision bump, and then the task Finish with `Keep`.
+ * The agent's task to download a standby's base snapshot from the feeder (replication agent), in place of the task
+ * Fetch. Etcd's restore command follows, without a revision bump, and then the task Finish with `Keep`.
  */
 export interface FetchBaseTask extends RestoreVolumePaths {
   readonly kind: 'FetchBase';
   /** The name of the feeder's Service, which has `feederPort`. */
   readonly host: string;
-  /** `StandbyBase.id`. A feeder that has another base, or none, answers SnapshotNotFound. Make it a part of the cluster token: bases then never mix. */
+  /**
+   * `StandbyBase.id`. A feeder that has another base, or none, answers SnapshotNotFound. Make it a part of the cluster
+   * token: bases then never mix.
+   */
   readonly base: string;
   /** As in the task Fetch. */
   readonly version: string;
@@ -66,7 +81,10 @@ export interface FetchBaseTask extends RestoreVolumePaths {
   readonly acceptsAuth: boolean;
 }
 
-/** The source's cluster ID, revision and term as last seen. A source with another ID, or with lower values, is possibly not the one that was replicated. */
+/**
+ * The source's cluster ID, revision and term as last seen. A source with another ID, or with lower values, is possibly
+ * not the one that was replicated.
+ */
 export interface SourcePosition {
   readonly clusterID: string;
   readonly revision: string;
@@ -81,10 +99,16 @@ export interface StandbyTarget {
   readonly members: readonly {
     readonly name: string;
     readonly peerURL: string;
-    /** Data with authentication needs https. The feeder shows the certificate in `memberCertificateFolder`, or logs in as at the source. */
+    /**
+     * Data with authentication needs https. The feeder shows the certificate in `memberCertificateFolder`, or logs in
+     * as at the source.
+     */
     readonly clientURL: string;
   }[];
-  /** Only for TakeOver, and only for a feeder that has had no order: the peer URLs of members without data. `members` lacks them. */
+  /**
+   * Only for TakeOver, and only for a feeder that has had no order: the peer URLs of members without data. `members`
+   * lacks them.
+   */
   readonly lostURLs?: readonly string[];
   /** The peer URLs of the feeder, one for each member. The feeder listens on their ports. */
   readonly votes: readonly string[];
@@ -111,31 +135,52 @@ interface SwitchOrderFields {
   readonly clusterID: string;
   /** Included so that a new feeder needs no other order first. */
   readonly copy: StandbyTarget;
-  /** `answering` before the fence. A new feeder finds the source only there once its Service has dropped the members, or leads to the standby. */
+  /**
+   * `answering` before the fence. A new feeder finds the source only there once its Service has dropped the members, or
+   * leads to the standby.
+   */
   readonly answered?: readonly Pick<SourceEndpoint, 'address' | 'url'>[];
 }
 
-/** A command of the operator to the feeder. Each is idempotent. A new feeder only polls the source until it gets one. */
+/**
+ * A command of the operator to the feeder. Each is idempotent. A new feeder only polls the source until it gets one.
+ */
 export type FeederOrder =
-  /** Takes a base, unless the feeder has or feeds one other than `instead`. With `origin`, only of a source that continues it. */
+  /**
+   * Takes a base, unless the feeder has or feeds one other than `instead`. With `origin`, only of a source that
+   * continues it.
+   */
   | { readonly kind: 'Begin'; readonly instead?: string; readonly origin?: SourcePosition }
   | { readonly kind: 'Follow'; readonly copy: StandbyTarget }
-  /** Stops writes at the source, copies the rest, and compares. Ends in the phase Equal or Failed. Expires 10 s after its last repetition. */
+  /**
+   * Stops writes at the source, copies the rest, and compares. Ends in the phase Equal or Failed. Expires 10 s after
+   * its last repetition.
+   */
   | (SwitchOrderFields & { readonly kind: 'Fence' })
-  /** Only after the status says TakingOver. `revision`: of the phase Equal. Works without the source. Afterwards, it is the only order. */
+  /**
+   * Only after the status says TakingOver. `revision`: of the phase Equal. Works without the source. Afterwards, it is
+   * the only order.
+   */
   | (SwitchOrderFields & { readonly kind: 'TakeOver'; readonly revision: string })
   /** Only after the status says TakingBack. Works without the members. */
   | (SwitchOrderFields & { readonly kind: 'TakeBack' })
-  /** Ends what a late call of an attempt that was taken back has raised. `alarms`: from `corruptAlarms`, so a later fence is not among them. */
+  /**
+   * Ends what a late call of an attempt that was taken back has raised. `alarms`: from `corruptAlarms`, so a later
+   * fence is not among them.
+   */
   | { readonly kind: 'EndFence'; readonly clusterID: string; readonly alarms: readonly string[] };
 
 /**
- * An operator command to the feeder (replication agent), with the `run` and the `stateTime` of the feeder state that led to it. So a restarted feeder ignores a
- * late command, and time in transit counts towards its expiry. Earlier releases send no time.
+ * An operator command to the feeder (replication agent), with the `run` and the `stateTime` of the feeder state that
+ * led to it. So a restarted feeder ignores a late command, and time in transit counts towards its expiry. Earlier
+ * releases send no time.
  */
 export type AddressedOrder = FeederOrder & { readonly run: string; readonly stateTime?: string };
 
-/** The feeder's response to a state request and to each order. An order of a switch is answered when it is done, or after 2 s. */
+/**
+ * The feeder's response to a state request and to each order. An order of a switch is answered when it is done, or
+ * after 2 s.
+ */
 export interface FeederState {
   /** As in the task. */
   readonly number: number;
@@ -147,7 +192,10 @@ export interface FeederState {
   readonly refused?: 'OtherRun' | 'OldBase' | 'TakenBack' | 'TakingOver' | 'Fenced';
   /** From the last poll that had an answer. The source is polled each second. */
   readonly source?: SourceState;
-  /** Who answers now with the cluster ID of the source, behind its URLs and those of its members. Absent until an order has said which source is meant. */
+  /**
+   * Who answers now with the cluster ID of the source, behind its URLs and those of its members. Absent until an order
+   * has said which source is meant.
+   */
   readonly answering?: readonly SourceEndpoint[];
   /** After Begin, until the members follow. */
   readonly base?: StandbyBase | { readonly progressPercent: number };
@@ -191,11 +239,17 @@ export interface SourceState extends SourcePosition {
   readonly members: readonly { readonly id: string; readonly name: string; readonly clientURLs: readonly string[] }[];
   /** Absent until the feeder has checked, which it does when the members follow. */
   readonly findings?: readonly SwitchObstacle[];
-  /** DNS names and IP addresses that only the certificate of the source has, except `clientNames`. Comes with `findings`. Absent in earlier releases. */
+  /**
+   * DNS names and IP addresses that only the certificate of the source has, except `clientNames`. Comes with
+   * `findings`. Absent in earlier releases.
+   */
   readonly missingNames?: readonly string[];
 }
 
-/** A problem that blocks the cutover to a standby and that only the replication agent can see, such as v2 keys or an untrusted certificate. */
+/**
+ * A problem that blocks the cutover to a standby and that only the replication agent can see, such as v2 keys or an
+ * untrusted certificate.
+ */
 export interface SwitchObstacle {
   readonly cause: 'HasV2Keys' | 'CopyNotTrusted' | 'ClientRefused' | 'NameMissing' | 'MembersDiffer' | 'CheckFailed';
   readonly message: string;
@@ -243,7 +297,10 @@ export interface ReplicationState {
   readonly compared?: HashComparison;
   /** While a comparison by pages runs: the size of the keys and values that were equal so far. */
   readonly equalBytes?: number;
-  /** The base, and the process of a large source's only member, that `compared` holds for. Else empty. Absent in earlier releases. */
+  /**
+   * The base, and the process of a large source's only member, that `compared` holds for. Else empty. Absent in earlier
+   * releases.
+   */
   readonly leaderCheck?: string;
   /** The members have the users, roles and passwords that the source had at the last poll. */
   readonly hasUsers: boolean;
@@ -258,7 +315,10 @@ export type ReseedCause =
   | 'CopyDiffers' // the members differ from each other, or a write has led to another revision than at the source
   | 'PasswordChanged'; // only a base brings it to members with etcd 3.4, or to members that refuse the feeder's new one
 
-/** Why replication has halted, where a person must decide: the standby possibly has the last copy of its data. It resumes if the source continues that data. */
+/**
+ * Why replication has halted, where a person must decide: the standby possibly has the last copy of its data. It
+ * resumes if the source continues that data.
+ */
 export type ManualHaltCause = 'OtherCluster' | 'LowerRevision' | 'LowerTerm' | 'OtherHistory'; // at the same revision, the source has other data than all members
 
 /** Why the feeder, the replication agent, cannot work right now. It retries each of these by itself. */
@@ -295,9 +355,15 @@ export interface SwitchState {
   readonly operation: string;
   /** After Failed, the source can be fenced: only TakeBack ends that. */
   readonly phase: 'Fencing' | 'Equal' | 'Failed' | 'TakingOver' | 'TakenOver' | 'TakingBack' | 'TakenBack';
-  /** From Equal on: the last revision of the source that the standby has. A higher one in `source` was written there later. */
+  /**
+   * From Equal on: the last revision of the source that the standby has. A higher one in `source` was written there
+   * later.
+   */
   readonly revision?: string;
-  /** With Failed. With TakenOver: why the feeder cannot keep the fence. In other phases: why the last attempt has failed. */
+  /**
+   * With Failed. With TakenOver: why the feeder cannot keep the fence. In other phases: why the last attempt has
+   * failed.
+   */
   readonly failure?: { readonly cause: SwitchFailure; readonly message: string };
   /** How often somebody has ended the alarm, and the feeder has raised it again. */
   readonly raisedAgain: number;

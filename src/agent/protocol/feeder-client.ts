@@ -7,7 +7,10 @@ import { acceptsConnections } from '../../etcd/port-probe.ts';
 
 export type { FeederEndpoint };
 
-/** Reads a feeder's state, or sends it an order. Both throw an EtcdError with the code Unavailable. An order has possibly arrived all the same. */
+/**
+ * Reads a feeder's state, or sends it an order. Both throw an EtcdError with the code Unavailable. An order has
+ * possibly arrived all the same.
+ */
 export interface FeederClient {
   /** The code is DeadlineExceeded instead if the feeder accepts connections, and answers too late. */
   state(at: FeederEndpoint, timeoutMs?: number): Promise<FeederState>;

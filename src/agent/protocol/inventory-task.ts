@@ -2,8 +2,8 @@
 import type { Destination } from '../../crd/schema/destination.ts';
 
 /**
- * The agent's task to list the snapshots and recovery windows that a store has of a cluster. Changes nothing in the store. The result is a line in the log,
- * because a termination message is too short.
+ * The agent's task to list the snapshots and recovery windows that a store has of a cluster. Changes nothing in the
+ * store. The result is a line in the log, because a termination message is too short.
  */
 export interface InventoryTask {
   readonly kind: 'Inventory';

@@ -15,13 +15,19 @@ export interface HistoryTaskFields extends Pick<RecordTask, 'cluster' | 'earlier
   readonly delayMs: number;
 }
 
-/** The agent's task to compare the keys at a point in time with those of the running cluster, and to write them back if `previewRevision` is set. */
+/**
+ * The agent's task to compare the keys at a point in time with those of the running cluster, and to write them back if
+ * `previewRevision` is set.
+ */
 export interface RestoreKeysTask extends HistoryTaskFields, Pick<RecordTask, 'endpoints'> {
   readonly kind: 'RestoreKeys';
   readonly keys: { readonly prefix: string } | { readonly key: string };
   readonly moment: Exclude<ReplayTarget, { readonly target: 'Newest' }>;
   readonly overwrite: boolean;
-  /** Absent: the agent writes nothing. Otherwise it writes only keys that nobody has written or deleted after this revision. */
+  /**
+   * Absent: the agent writes nothing. Otherwise it writes only keys that nobody has written or deleted after this
+   * revision.
+   */
   readonly previewRevision?: number;
   /** IDs of members that have other data than most voters. */
   readonly shunned: readonly string[];

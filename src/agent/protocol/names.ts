@@ -1,5 +1,5 @@
-// The names of a snapshot in its store: PREFIX/NAMESPACE/CLUSTER/SNAPSHOT_UID_START with an extension. The names of Kubernetes have no
-// underscore. So no snapshot has names that begin like those of another one.
+// The names of a snapshot in its store: PREFIX/NAMESPACE/CLUSTER/SNAPSHOT_UID_START with an extension. The names of
+// Kubernetes have no underscore. So no snapshot has names that begin like those of another one.
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { SnapshotManifest, SnapshotTask } from './task.ts';
 
@@ -36,11 +36,16 @@ export const snapshotPrefixOf = (manifest: string): string | undefined =>
 /** The 8 digits of the EtcdSnapshot's UID in the name of a manifest. */
 export const snapshotID = (manifest: string): string | undefined => snapshotPrefixOf(manifest)?.slice(-9, -1);
 
-/** The name that a manifest gets when its restore test fails. Nothing chooses such a snapshot automatically, but people can restore it by this name. */
+/**
+ * The name that a manifest gets when its restore test fails. Nothing chooses such a snapshot automatically, but people
+ * can restore it by this name.
+ */
 export const rejectedManifestName = (manifest: string): string =>
   manifest.replace(/\.json$/, `.rejected${manifestSuffix}`);
 
-/** The manifests among these names, the newest first. A store that refuses deletions has both names of a rejected one. */
+/**
+ * The manifests among these names, the newest first. A store that refuses deletions has both names of a rejected one.
+ */
 export function manifestsNewestFirst(names: readonly string[]): readonly string[] {
   const all = new Set(names);
   const manifests = names.filter(
@@ -58,7 +63,10 @@ export function possibleDataNames(manifest: string): readonly string[] {
   return ['.db', '.db.zst'].flatMap((ending) => [`${name}${ending}`, `${name}${ending}${encryptedSuffix}`]);
 }
 
-/** The name of a snapshot's data object. It is beside the manifest, also after somebody has copied both to another place. */
+/**
+ * The name of a snapshot's data object. It is beside the manifest, also after somebody has copied both to another
+ * place.
+ */
 export const dataObjectName = (manifestName: string, { object }: SnapshotManifest): string =>
   `${manifestName.slice(0, folderLength(manifestName))}${object.name.slice(folderLength(object.name))}`;
 

@@ -1,4 +1,5 @@
-// The failure for a backup in a format of a newer operator. It shares the reason SnapshotTooNew with data of a newer etcd, so the message tells them apart.
+// The failure for a backup in a format of a newer operator. It shares the reason SnapshotTooNew with data of a newer
+// etcd, so the message tells them apart.
 const prefix = 'A newer operator has written';
 
 /** The message for an object or folder that only a newer operator can read. */

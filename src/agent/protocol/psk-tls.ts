@@ -13,15 +13,18 @@ export interface FeederEndpoint {
 }
 
 /**
- * The TLS options that allow only pre-shared key authentication. Limited to TLS 1.2: with 1.3, a client would also accept a server that shows a certificate
- * instead.
+ * The TLS options that allow only pre-shared key authentication. Limited to TLS 1.2: with 1.3, a client would also
+ * accept a server that shows a certificate instead.
  */
 const pskTLSOptions = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const;
 
 /** Derives the TLS pre-shared key from the text of the feeder's key. */
 const pskOf = (key: string): Buffer => createHash('sha256').update(key).digest();
 
-/** An HTTPS server that requires the pre-shared key. `key` is called for each connection. While it is empty, nobody gets in. */
+/**
+ * An HTTPS server that requires the pre-shared key. `key` is called for each connection. While it is empty, nobody gets
+ * in.
+ */
 export const createPskServer = (key: () => string, listener: RequestListener): Server =>
   createServer({ ...pskTLSOptions, pskCallback: () => (key() === '' ? null : pskOf(key())) }, listener);
 

@@ -1,9 +1,13 @@
-// The protocol between the operator and the recorder, the continuous backup agent. The recorder runs until its Pod is stopped. It never exits on an error, but
-// reports it in its next log line. Times are RFC 3339, revisions are decimal digits, IDs are hexadecimal.
+// The protocol between the operator and the recorder, the continuous backup agent. The recorder runs until its Pod is
+// stopped. It never exits on an error, but reports it in its next log line. Times are RFC 3339, revisions are decimal
+// digits, IDs are hexadecimal.
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { Successor } from '../../crd/helpers/replacement.ts';
 
-/** The task of a recorder, the agent that backs up a cluster's changes continuously. Nothing here changes when members come and go. */
+/**
+ * The task of a recorder, the agent that backs up a cluster's changes continuously. Nothing here changes when members
+ * come and go.
+ */
 export interface RecordTask {
   readonly kind: 'Record';
   readonly cluster: {
@@ -12,24 +16,30 @@ export interface RecordTask {
     /** The cluster ID of etcd. The recorder follows no other cluster. */
     readonly id: string;
   };
-  /** The cluster IDs that this EtcdCluster had before its restores. The recorder reports and deletes only under these, and under `cluster.id`. */
+  /**
+   * The cluster IDs that this EtcdCluster had before its restores. The recorder reports and deletes only under these,
+   * and under `cluster.id`.
+   */
   readonly earlierIDs: readonly string[];
   /**
-   * Client URLs that lead to any member, such as that of the Service. The recorder finds the members in etcd's own list.
-   * With https, it reads the certificate in `memberCertificateFolder` for each connection.
+   * Client URLs that lead to any member, such as that of the Service. The recorder finds the members in etcd's own
+   * list. With https, it reads the certificate in `memberCertificateFolder` for each connection.
    */
   readonly endpoints: readonly string[];
   readonly destination: Destination;
   /** Public keys of age. Empty: no encryption. */
   readonly recipients: readonly string[];
   /**
-   * A long random text that is never in the store: the UID of the first EtcdCluster with this data. Without it, the digest in the name of a segment confirms no guess of a value.
-   * With another one, a new timeline begins.
+   * A long random text that is never in the store: the UID of the first EtcdCluster with this data. Without it, the
+   * digest in the name of a segment confirms no guess of a value. With another one, a new timeline begins.
    */
   readonly salt: string;
   readonly intervalMs: number;
   readonly keepMs: number;
-  /** Members that were found to have other data than most voters. The store keeps this, so a later task can leave them out. */
+  /**
+   * Members that were found to have other data than most voters. The store keeps this, so a later task can leave them
+   * out.
+   */
   readonly divergent: readonly DivergentMember[];
   /** Another cluster has taken over from `cluster.id`. The recorder leaves that in the store. */
   readonly replacedBy?: Successor;
@@ -44,8 +54,8 @@ export interface DivergentMember {
 }
 
 /**
- * The log line in which the recorder reports the state of the continuous backup, every 5 s. Each line has the whole state, unless it lacks `completeTime`: then
- * only `trouble` is known.
+ * The log line in which the recorder reports the state of the continuous backup, every 5 s. Each line has the whole
+ * state, unless it lacks `completeTime`: then only `trouble` is known.
  */
 export interface HistoryStateLine {
   readonly history: HistoryState;
@@ -55,18 +65,29 @@ export interface HistoryStateLine {
 export interface HistoryState {
   /** When the recorder wrote this line. */
   readonly time: string;
-  /** A restore is possible to any time between these two, except in an interruption. Both are absent until there is a base. */
+  /**
+   * A restore is possible to any time between these two, except in an interruption. Both are absent until there is a
+   * base.
+   */
   readonly from?: string;
   readonly until?: string;
-  /** The store has all writes that were acknowledged before. The delay is `time` minus this. Absent until the recorder has read the store. */
+  /**
+   * The store has all writes that were acknowledged before. The delay is `time` minus this. Absent until the recorder
+   * has read the store.
+   */
   readonly completeTime?: string;
   /** The last revision in the store. */
   readonly revision?: string;
   /** The newest 16, the oldest first. The last one has no `until` while the recorder waits for a base. */
   readonly interruptions: readonly Interruption[];
-  /** The newest 16 spans in which the recorder lagged by more than 5 s, or its clock was wrong. A restore to a point in such a span needs a revision. */
+  /**
+   * The newest 16 spans in which the recorder lagged by more than 5 s, or its clock was wrong. A restore to a point in
+   * such a span needs a revision.
+   */
   readonly late: readonly { readonly from: string; readonly until: string }[];
-  /** The newest 16 spans that only a newer minor version of etcd can restore, such as `3.6`. Absent without a downgrade. */
+  /**
+   * The newest 16 spans that only a newer minor version of etcd can restore, such as `3.6`. Absent without a downgrade.
+   */
   readonly newerVersions?: readonly { readonly from: string; readonly until: string; readonly version: string }[];
   /** Which snapshots of the cluster's folder have their data. Absent from a recorder of an earlier release. */
   readonly storedSnapshots?: StoredSnapshots;
@@ -74,7 +95,10 @@ export interface HistoryState {
   readonly earlierClusterID?: string;
   /** The total size of all segments. */
   readonly bytes: number;
-  /** The manifest name of the snapshot where `from` begins, or began in the last hour. No retention may delete it, and older bases are not needed. */
+  /**
+   * The manifest name of the snapshot where `from` begins, or began in the last hour. No retention may delete it, and
+   * older bases are not needed.
+   */
   readonly oldestBase?: string;
   /** The base for a restore to the latest point. Absent while the newest writes have none. */
   readonly newestBase?: {
@@ -118,7 +142,10 @@ export type InterruptionCause =
   | 'Overlap' // two clusters, or two copies of one, were recorded at the same time
   | 'SegmentMissing'; // somebody has deleted objects in the store
 
-/** Why the continuous backup agent fails: etcd or the store is unreachable or refuses it, or an encryption key is invalid. */
+/**
+ * Why the continuous backup agent fails: etcd or the store is unreachable or refuses it, or an encryption key is
+ * invalid.
+ */
 export type RecorderErrorReason =
   | 'SourceUnreachable' // no member answers, or none has a leader
   | 'SourceRefused' // etcd does not accept the certificate or the user, or another cluster answers

@@ -17,7 +17,10 @@ export type ReplayOptions = ReplayTarget & {
   readonly copy: string;
   /** The manifest only shows the folder. Otherwise the history must be that of the etcd cluster in the manifest. */
   readonly ofAnyCluster?: true;
-  /** With the target Newest: cluster IDs of which each has replaced the one before, whatever their times and revisions say. */
+  /**
+   * With the target Newest: cluster IDs of which each has replaced the one before, whatever their times and revisions
+   * say.
+   */
   readonly lineage?: readonly string[];
   /** For an unattended restore: it brings what it can, at least a snapshot, and the answer has a warning. */
   readonly orLess?: true;
@@ -25,15 +28,21 @@ export type ReplayOptions = ReplayTarget & {
   readonly acceptLoss?: true;
   /** For `bootstrap.fromBackup`. `intervalMs`: that of the continuous backup. */
   readonly fromBackup?: { readonly intervalMs: number };
-  /** When replacing the data was requested. A later recovery target is a mistake, and must not replace the data when its time has come. */
+  /**
+   * When replacing the data was requested. A later recovery target is a mistake, and must not replace the data when its
+   * time has come.
+   */
   readonly askedTime?: string;
-  /** With the target Newest: a trial, whose result nobody gets. It replays at least this long a time, if the history has that much. */
+  /**
+   * With the target Newest: a trial, whose result nobody gets. It replays at least this long a time, if the history has
+   * that much.
+   */
   readonly trialMs?: number;
 };
 
 /**
- * The agent's task to replay the continuous backup onto a downloaded snapshot, up to the recovery target. Runs between the commands `prepareCommand` and
- * `restoreCommand`.
+ * The agent's task to replay the continuous backup onto a downloaded snapshot, up to the recovery target. Runs between
+ * the commands `prepareCommand` and `restoreCommand`.
  */
 export interface ReplayTask extends RestoreVolumePaths {
   readonly kind: 'Replay';

@@ -6,7 +6,10 @@ import type { SnapshotManifest, SnapshotTask } from './task.ts';
 /** The compression, encryption and verification that are requested for a snapshot. */
 type SnapshotSettings = Pick<SnapshotTask, 'compression' | 'recipients' | 'verify'>;
 
-/** Whether a stored snapshot has the requested compression, encryption and verification. The spec can change while an agent works. */
+/**
+ * Whether a stored snapshot has the requested compression, encryption and verification. The spec can change while an
+ * agent works.
+ */
 export const matchesSnapshotSettings = (
   { object, verified }: SnapshotManifest,
   { compression, recipients, verify }: SnapshotSettings,
@@ -15,7 +18,10 @@ export const matchesSnapshotSettings = (
   deepEqual(object.recipients, recipients.map(shortenRecipient)) &&
   (verify === 'None' || verified !== 'None');
 
-/** Truncates a long public key to its beginning, which identifies it. Post-quantum keys have 2,000 characters, and an answer has room for 4,096. */
+/**
+ * Truncates a long public key to its beginning, which identifies it. Post-quantum keys have 2,000 characters, and an
+ * answer has room for 4,096.
+ */
 export const shortenRecipient = (recipient: string): string =>
   recipient.length > 80 ? truncateAt(recipient, 40) : recipient;
 
@@ -28,20 +34,25 @@ interface ClusterRevision {
 }
 
 /**
- * Finds an older snapshot of another etcd cluster with a higher revision than the newest. The list has the newest first. Undefined: the newest one is the right
- * one. A lost cluster is often created again first, but empty. Its snapshot is then the newest one, and has nothing. A cluster that has continued with older
- * data has more revisions than that data.
+ * Finds an older snapshot of another etcd cluster with a higher revision than the newest. The list has the newest
+ * first. Undefined: the newest one is the right one. A lost cluster is often created again first, but empty. Its
+ * snapshot is then the newest one, and has nothing. A cluster that has continued with older data has more revisions
+ * than that data.
  */
 export const olderWithHigherRevision = <T extends ClusterRevision>([newest, ...older]: readonly T[]): T | undefined =>
   newest &&
   older.find((each) => each.clusterID !== newest.clusterID && BigInt(each.revision) > BigInt(newest.revision));
 
-/** Whether a snapshot was taken under the alarm CORRUPT. With `ignoreAlarms`, it can have data of a member that other members did not have. */
+/**
+ * Whether a snapshot was taken under the alarm CORRUPT. With `ignoreAlarms`, it can have data of a member that other
+ * members did not have.
+ */
 export const hasCorruptAlarm = (contains: readonly string[] | undefined): boolean =>
   contains?.includes('Corrupt') === true;
 
 /**
- * A warning if post-quantum and classic keys are mixed: each opens the snapshot alone, so the weakest counts. `age` refuses to write such a file, but reads it.
+ * A warning if post-quantum and classic keys are mixed: each opens the snapshot alone, so the weakest counts. `age`
+ * refuses to write such a file, but reads it.
  */
 export const mixedRecipientsWarning = (recipients: readonly string[]): string | undefined =>
   new Set(recipients.map((recipient) => /^age1(tag)?pq1/.test(recipient))).size > 1
@@ -49,8 +60,8 @@ export const mixedRecipientsWarning = (recipients: readonly string[]): string | 
     : undefined;
 
 /**
- * The ID of the etcd cluster that preceded `own` in a backup folder: of the other IDs in these manifests, the one with the highest revision. That cluster has
- * continued the rest, or they have less data. `manifests`: the newest first.
+ * The ID of the etcd cluster that preceded `own` in a backup folder: of the other IDs in these manifests, the one with
+ * the highest revision. That cluster has continued the rest, or they have less data. `manifests`: the newest first.
  */
 export const earlierClusterIDOf = (manifests: readonly SnapshotManifest[], own: string): string | undefined =>
   manifests

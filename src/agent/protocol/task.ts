@@ -1,5 +1,6 @@
-// What the operator asks of an agent, and what the agent answers. The agent is a Pod with the image of the operator, and no access to the API
-// server. The task is JSON in the environment, the answer is JSON in the termination message, and the progress is a line in the log.
+// What the operator asks of an agent, and what the agent answers. The agent is a Pod with the image of the operator,
+// and no access to the API server. The task is JSON in the environment, the answer is JSON in the termination message,
+// and the progress is a line in the log.
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { KeyChangesStatus, KeyRestoreOutcome } from '../../crd/schema/keys.ts';
 import type { Progress } from '../../crd/schema/progress.ts';
@@ -18,7 +19,10 @@ export const taskVariable = 'ETCD_OPERATOR_TASK';
 /** The name of the container in an agent Pod whose termination message is the task's result. */
 export const agentContainer = 'agent';
 
-/** Where an agent's Pod mounts the Secret with the credentials of the backup store. Empty or absent: the agent uses its cloud identity, and public CAs. */
+/**
+ * Where an agent's Pod mounts the Secret with the credentials of the backup store. Empty or absent: the agent uses its
+ * cloud identity, and public CAs.
+ */
 export const credentialsFolder = '/run/etcd-operator/credentials';
 /** Where the agent's Pod mounts the Secret with the CA of the backup store. */
 export const caFolder = '/run/etcd-operator/ca';
@@ -29,7 +33,10 @@ export const memberCertificateFolder = '/run/etcd-operator/member';
 /** Where the volume of a destination `VolumeClaim` is mounted. */
 export const volumeFolder = '/run/etcd-operator/volume';
 
-/** Where an agent's Pod mounts the Secret with the decryption keys. Each line of a file is an identity of age, or a comment. */
+/**
+ * Where an agent's Pod mounts the Secret with the decryption keys. Each line of a file is an identity of age, or a
+ * comment.
+ */
 export const identitiesFolder = '/run/etcd-operator/identities';
 
 /** Where the volume of an old member is mounted, read-only. */
@@ -111,7 +118,10 @@ export interface FindTask {
   readonly backTime: string;
 }
 
-/** The agent's task to download a snapshot to the volume of the member that will be restored. The command in src/etcd/restore.ts follows, and then Finish. */
+/**
+ * The agent's task to download a snapshot to the volume of the member that will be restored. The command in
+ * src/etcd/restore.ts follows, and then Finish.
+ */
 export interface FetchTask extends RestoreVolumePaths {
   readonly kind: 'Fetch';
   readonly destination: Destination;
@@ -142,12 +152,18 @@ export interface CompareTask {
   readonly peerURL: string;
 }
 
-/** The agent's last task in a restore: turns off what would stop the new cluster, and atomically makes the restored data that of the member. */
+/**
+ * The agent's last task in a restore: turns off what would stop the new cluster, and atomically makes the restored data
+ * that of the member.
+ */
 export interface FinishRestoreTask extends RestoreVolumePaths {
   readonly kind: 'Finish';
   /** The folder with the clone of an old member, which is no longer needed. */
   readonly copy?: string;
-  /** `TurnOff`: also authentication. Users and roles stay in the data. `Require`: data without authentication is refused. */
+  /**
+   * `TurnOff`: also authentication. Users and roles stay in the data. `Require`: data without authentication is
+   * refused.
+   */
   readonly auth: 'Keep' | 'TurnOff' | 'Require';
   /** The highest raft index that the operator has seen in the cluster that this data replaces. */
   readonly replacedIndex?: number;
@@ -157,16 +173,25 @@ export interface FinishRestoreTask extends RestoreVolumePaths {
   readonly revisionFromClock?: true;
 }
 
-/** The agent's task to copy the data of an old member to the volume of the member that will be restored. The old volume is only read. */
+/**
+ * The agent's task to copy the data of an old member to the volume of the member that will be restored. The old volume
+ * is only read.
+ */
 export interface CloneMemberTask extends RestoreVolumePaths {
   readonly kind: 'Copy';
   /** The data directory of the old member. */
   readonly from: string;
-  /** Where the clone is made, on the volume of the new member. The command `forcedCommand` in src/etcd/restore.ts starts it. */
+  /**
+   * Where the clone is made, on the volume of the new member. The command `forcedCommand` in src/etcd/restore.ts starts
+   * it.
+   */
   readonly copy: string;
 }
 
-/** The agent's task to save a snapshot of the cloned member, which runs in the same Pod. The command in src/etcd/restore.ts follows, and then Finish. */
+/**
+ * The agent's task to save a snapshot of the cloned member, which runs in the same Pod. The command in
+ * src/etcd/restore.ts follows, and then Finish.
+ */
 export interface SaveCloneTask extends RestoreVolumePaths {
   readonly kind: 'Save';
   /** As in the task `Copy`. */
@@ -224,12 +249,18 @@ export type AgentAnswer =
       readonly measured?: CheckResult;
       readonly outcome?: KeyRestoreOutcome;
       readonly changes?: KeyChangesStatus;
-      /** The member has its data. Fetch also answers this if an earlier Pod has done all: it then ends with exit code 1, so nothing follows. */
+      /**
+       * The member has its data. Fetch also answers this if an earlier Pod has done all: it then ends with exit code 1,
+       * so nothing follows.
+       */
       readonly isRestored?: true;
     }
   | { readonly ok: false; readonly reason: FailureReason; readonly message: string; readonly databaseBytes?: number };
 
-/** The last entry of a raft log. Of two logs, the one with the higher term is more up to date. With the same term, it is the one with the higher index. */
+/**
+ * The last entry of a raft log. Of two logs, the one with the higher term is more up to date. With the same term, it is
+ * the one with the higher index.
+ */
 export interface LastRaftEntry {
   readonly term: number;
   readonly index: number;
@@ -269,7 +300,9 @@ export type FailureReason =
 /** The progress that a working agent logs as one line. A snapshot adds one percentage for all its steps. */
 export type ProgressLine = Progress & { readonly progressPercent?: number };
 
-/** The JSON object beside the data of each snapshot. It is written last: a snapshot exists only when its manifest does. */
+/**
+ * The JSON object beside the data of each snapshot. It is written last: a snapshot exists only when its manifest does.
+ */
 export interface SnapshotManifest {
   readonly format: 1;
   readonly snapshot: { readonly name: string; readonly uid: string };

@@ -1,5 +1,6 @@
 // Which snapshots a cluster can restore with its version of etcd and the keys of its history. Pure.
-// Danger avoided: the status offers times whose only base is too new for the cluster, or is encrypted for an offline key.
+// Danger avoided: the status offers times whose only base is too new for the cluster, or is encrypted for an offline
+// key.
 import { createHash } from 'node:crypto';
 import { compareVersions, parseVersion } from '../../etcd/versions.ts';
 import { parseTimeMs } from '../../values/time.ts';
@@ -39,8 +40,9 @@ export const isUsableBase = (manifest: SnapshotManifest, { keyChanges, version }
   hasKeysOfHistory(manifest, keyChanges) && (version === undefined || isReadableBy(manifest, version));
 
 /**
- * Whether a snapshot is unencrypted, or can be decrypted with the continuous backup's keys. It must be encrypted for every key of one key set, because a user
- * can hold any one of them. A set that was replaced before the snapshot does not count.
+ * Whether a snapshot is unencrypted, or can be decrypted with the continuous backup's keys. It must be encrypted for
+ * every key of one key set, because a user can hold any one of them. A set that was replaced before the snapshot does
+ * not count.
  */
 function hasKeysOfHistory(manifest: SnapshotManifest, changes: readonly KeyChange[]): boolean {
   const own = keySetOf(manifest.object.recipients);
@@ -53,8 +55,8 @@ function hasKeysOfHistory(manifest: SnapshotManifest, changes: readonly KeyChang
 }
 
 /**
- * Whether a snapshot's name shows that the operator took it as a base of the continuous backup. It then has that backup's encryption keys, which recorders of
- * earlier releases did not store.
+ * Whether a snapshot's name shows that the operator took it as a base of the continuous backup. It then has that
+ * backup's encryption keys, which recorders of earlier releases did not store.
  */
 const isTakenByOperator = ({ snapshot, cluster }: SnapshotManifest): boolean =>
   snapshot.name.replace(/[\da-f]{7}$/, '') === `${cluster.name}-base-`;

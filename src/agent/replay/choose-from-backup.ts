@@ -18,7 +18,10 @@ interface UnlistedBackupObjects {
   readonly lacksIndex: boolean;
 }
 
-/** Chooses the snapshot and replay for `bootstrap.fromBackup`. Throws an `AgentError` if the backup still grows, is ambiguous, or is incomplete. */
+/**
+ * Chooses the snapshot and replay for `bootstrap.fromBackup`. Throws an `AgentError` if the backup still grows, is
+ * ambiguous, or is incomplete.
+ */
 export function chooseFromBackup(
   listing: HistoryListing,
   { unusable, lacksIndex }: UnlistedBackupObjects,
@@ -48,8 +51,8 @@ export function chooseFromBackup(
 }
 
 /**
- * Throws BackupStillGrowing if the original cluster possibly still writes its backup. A running recorder stores a segment at least once a minute, or once in
- * its interval.
+ * Throws BackupStillGrowing if the original cluster possibly still writes its backup. A running recorder stores a
+ * segment at least once a minute, or once in its interval.
  */
 function assertBackupNotGrowing(clusters: readonly ClusterBackups[], now: number, { fromBackup }: ReplayOptions): void {
   // The times of a cluster leave out a recorder whose clock is ahead. Those of a range do not.
@@ -101,8 +104,8 @@ const snapshotPointOf = ({ manifest }: ListedSnapshot) => ({
 const hasBase = ({ ranges }: ClusterBackups): boolean => ranges.some(({ bases }) => bases.length > 0);
 
 /**
- * Whether a cluster's continuous backup has writes after this revision. Also true if the newest timeline has no base: after volumes went back in time, its
- * writes have lower revisions.
+ * Whether a cluster's continuous backup has writes after this revision. Also true if the newest timeline has no base:
+ * after volumes went back in time, its writes have lower revisions.
  */
 function hasWritesAfter({ ranges, snapshots }: ClusterBackups, revision: bigint): boolean {
   const timeline = ranges.at(-1)?.timeline;
@@ -114,13 +117,19 @@ function hasWritesAfter({ ranges, snapshots }: ClusterBackups, revision: bigint)
   return timeline.last > revision || (based !== timeline && !isSaved);
 }
 
-/** Whether a backed-up cluster without a snapshot possibly had writes. They can precede the first segment, so only revision 1 rules them out. */
+/**
+ * Whether a backed-up cluster without a snapshot possibly had writes. They can precede the first segment, so only
+ * revision 1 rules them out.
+ */
 const possiblyHadWrites = ({ revision }: ClusterBackups): boolean => revision > 1n;
 
 /** How long a new cluster can need for its first base snapshot. Later, a missing base is a missing object. */
 const firstBaseMs = 900_000;
 
-/** Whether the cluster was lost before its first base snapshot. No object is missing then, and no wait brings its writes back. */
+/**
+ * Whether the cluster was lost before its first base snapshot. No object is missing then, and no wait brings its writes
+ * back.
+ */
 const isBeforeFirstBase = (cluster: ClusterBackups): boolean =>
   !hasBase(cluster) &&
   cluster.until - cluster.from < firstBaseMs &&

@@ -1,5 +1,7 @@
-// Chooses the history and snapshot for a point-in-time recovery, or says why it refuses the target. The status has room for about 140 characters. Pure.
-// Danger avoided: a restore brings another point in time or another history than the one that was asked for, and nobody notices.
+// Chooses the history and snapshot for a point-in-time recovery, or says why it refuses the target. The status has room
+// for about 140 characters. Pure.
+// Danger avoided: a restore brings another point in time or another history than the one that was asked for, and nobody
+// notices.
 import { clockSkewToleranceMs, parseTimeMs, rfc3339, timeSyntaxError } from '../../values/time.ts';
 import { AgentError } from '../failure.ts';
 import {
@@ -24,7 +26,10 @@ import { olderWithHigherRevision } from '../protocol/snapshot-match.ts';
 import type { ReplayOptions, ReplayTarget } from '../protocol/replay-task.ts';
 import { assertContinuesOthers } from './lineage.ts';
 
-/** The snapshot chosen for a restore, the plan for what to replay on it, and a warning if that brings less than was asked. */
+/**
+ * The snapshot chosen for a restore, the plan for what to replay on it, and a warning if that brings less than was
+ * asked.
+ */
 export interface RestoreChoice {
   readonly snapshot: ListedSnapshot;
   /** Absent: nothing is replayed. */
@@ -32,15 +37,17 @@ export interface RestoreChoice {
   readonly warning?: string;
 }
 
-/** Chooses the snapshot and what to replay on it. `named`: the snapshot that the restore names. Throws an `AgentError`. */
+/**
+ * Chooses the snapshot and what to replay on it. `named`: the snapshot that the restore names. Throws an `AgentError`.
+ */
 export const chooseRestore = (listing: HistoryListing, replay: ReplayOptions, named?: ListedSnapshot): RestoreChoice =>
   replay.trialMs === undefined
     ? chooseForRestore(listing, replay, named)
     : chooseForTrial(continuousRangesOf(listing), replay.trialMs);
 
 /**
- * Chooses the base snapshot and replay plan for a restore test. Prefers a base at least `trialMs` before the end of the backup: the newest one can leave only
- * seconds to replay, and no recorded hash to verify.
+ * Chooses the base snapshot and replay plan for a restore test. Prefers a base at least `trialMs` before the end of the
+ * backup: the newest one can leave only seconds to replay, and no recorded hash to verify.
  */
 function chooseForTrial(ranges: readonly ContinuousRange[], trialMs: number): RestoreChoice {
   const restorePlan = planRestore(ranges, { target: 'Newest' });
@@ -69,7 +76,8 @@ function chooseForRestore(
     );
   if (isTargetAfterRequest(replay)) throw futureTargetError(ranges);
   if (replay.target !== 'Newest') return { snapshot: restorePlan.base, restorePlan };
-  // Ignores later timelines of this cluster: they have no base, and must not rule out a newer snapshot of the chosen one.
+  // Ignores later timelines of this cluster: they have no base, and must not rule out a newer snapshot of the chosen
+  // one.
   const chosenAt = ofCluster.indexOf(restorePlan.range);
   const relevant = ofCluster.filter(
     ({ part }, at) => at <= chosenAt || part.clusterID !== restorePlan.range.part.clusterID,
@@ -89,7 +97,10 @@ const filterClusters = (listing: HistoryListing, isKept: (id: string) => boolean
   snapshots: listing.snapshots.filter(({ manifest }) => isKept(manifest.cluster.id)),
 });
 
-/** Leaves out the clusters of the lineage that have a restorable successor. After a wrong clock, they would look as if they had run beside it. */
+/**
+ * Leaves out the clusters of the lineage that have a restorable successor. After a wrong clock, they would look as if
+ * they had run beside it.
+ */
 function withoutReplacedClusters(listing: HistoryListing, { lineage }: ReplayOptions): HistoryListing {
   if (lineage === undefined) return listing;
   const restorable = continuousRangesOf(listing).filter(({ bases }) => bases.length > 0);
@@ -107,7 +118,10 @@ function parseRecoveryTarget(asked: ReplayTarget): RecoveryTarget {
   return { target: 'Time', time: parseTimeMs(asked.time) };
 }
 
-/** The ranges in the timeline of the named snapshot, or else all. One cluster ID has two timelines after its volumes went back in time. */
+/**
+ * The ranges in the timeline of the named snapshot, or else all. One cluster ID has two timelines after its volumes
+ * went back in time.
+ */
 function rangesInTimelineOf(
   ranges: readonly ContinuousRange[],
   named: ListedSnapshot | undefined,
@@ -117,8 +131,9 @@ function rangesInTimelineOf(
 }
 
 /**
- * Falls back to restoring only the newest snapshot, if no snapshot has backup segments to replay. That needs `acceptLoss` if the store has later writes, or
- * no history at all. Throws if an earlier cluster's backup possibly has more data.
+ * Falls back to restoring only the newest snapshot, if no snapshot has backup segments to replay. That needs
+ * `acceptLoss` if the store has later writes, or no history at all. Throws if an earlier cluster's backup possibly has
+ * more data.
  */
 function newestSnapshotAlone(
   { kind }: Unrestorable,
@@ -140,7 +155,10 @@ function newestSnapshotAlone(
 const hasNewestData = ({ manifest }: ListedSnapshot, { revision, ranges }: ClusterBackups): boolean =>
   revision === BigInt(manifest.revision) && !isOfEarlierTimeline(manifest, ranges);
 
-/** Chooses the named snapshot alone if it is the target, or with a warning if the restore accepts less. Otherwise throws `why`. */
+/**
+ * Chooses the named snapshot alone if it is the target, or with a warning if the restore accepts less. Otherwise throws
+ * `why`.
+ */
 function fallBackToSnapshot(why: AgentError, replay: ReplayOptions, named: ListedSnapshot | undefined): RestoreChoice {
   if (replay.target === 'Revision' && named?.manifest.revision === replay.revision && replay.ofAnyCluster !== true)
     return { snapshot: named };
@@ -175,7 +193,10 @@ function chooseNewest(
 /** Whether a restore accepts less data than its recovery target, by `orLess` or `acceptLoss`. */
 const acceptsGap = ({ orLess, acceptLoss }: ReplayOptions): boolean => orLess === true || acceptLoss === true;
 
-/** A snapshot that is newer than the end of this range. In one timeline the revision tells what is later: the clock of the recorder can be ahead. */
+/**
+ * A snapshot that is newer than the end of this range. In one timeline the revision tells what is later: the clock of
+ * the recorder can be ahead.
+ */
 function laterSnapshot(range: ContinuousRange, all: readonly ContinuousRange[], snapshots: readonly ListedSnapshot[]) {
   const { part, last, timeline } = range;
   const earlier = all.slice(0, all.indexOf(range));
@@ -187,7 +208,10 @@ function laterSnapshot(range: ContinuousRange, all: readonly ContinuousRange[], 
   );
 }
 
-/** Whether the range has recorded the revision of the snapshot. The snapshot then has nothing newer, whatever the clock of its node has shown. */
+/**
+ * Whether the range has recorded the revision of the snapshot. The snapshot then has nothing newer, whatever the clock
+ * of its node has shown.
+ */
 const hasPassed = ({ part, last }: ContinuousRange, { cluster, revision }: ListedSnapshot['manifest']): boolean =>
   part.clusterID === cluster.id && last >= BigInt(revision);
 
@@ -203,8 +227,8 @@ function snapshotOnlyChoice(snapshot: ListedSnapshot, ranges: readonly Continuou
 }
 
 /**
- * Throws SnapshotUnclear if the continuous backup of another etcd cluster ID has a higher revision than the chosen, newest one.
- * A lost cluster is often created again first, but empty.
+ * Throws SnapshotUnclear if the continuous backup of another etcd cluster ID has a higher revision than the chosen,
+ * newest one. A lost cluster is often created again first, but empty.
  */
 function assertNewestUnambiguous(
   chosen: { clusterID: string; revision: string },
@@ -281,7 +305,10 @@ const notCoveredError = (text: string): AgentError => new AgentError('MomentNotC
 /** The last time and revision of a gapless range of the continuous backup. */
 const endPointOf = ({ until, last }: ContinuousRange): RestorablePoint => ({ time: until, revision: last });
 
-/** Rounds the start of a range up to a whole second. People copy these times, so each must be one that a restore accepts. */
+/**
+ * Rounds the start of a range up to a whole second. People copy these times, so each must be one that a restore
+ * accepts.
+ */
 const roundPointUp = (nearest: RestorablePoint): RestorablePoint => ({ ...nearest, time: ceilToSecond(nearest.time) });
 const ceilToSecond = (time: number): number => Math.ceil(time / 1000) * 1000;
 

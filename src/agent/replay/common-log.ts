@@ -24,8 +24,8 @@ interface VoterURLs {
 }
 
 /**
- * The raft IDs of a standby's voters, from the member lists of all its members. Throws if a list has unexpected voters or another cluster ID. Otherwise
- * undefined if a member did not answer.
+ * The raft IDs of a standby's voters, from the member lists of all its members. Throws if a list has unexpected voters
+ * or another cluster ID. Otherwise undefined if a member did not answer.
  */
 export function agreedVoters(lists: readonly (PeerMemberList | undefined)[], urls: VoterURLs): VoterIDs | undefined {
   const all = lists.filter((list) => list !== undefined).map((list) => votersInList(list, urls));
@@ -34,7 +34,10 @@ export function agreedVoters(lists: readonly (PeerMemberList | undefined)[], url
   return all.length === lists.length ? all[0] : undefined;
 }
 
-/** Finds the IDs of the members and of the feeder's votes in one member list. Throws if the list has other voters than expected. */
+/**
+ * Finds the IDs of the members and of the feeder's votes in one member list. Throws if the list has other voters than
+ * expected.
+ */
 function votersInList(
   { clusterID, members: listed }: PeerMemberList,
   { peerURLs, lostURLs = [], ownURLs }: VoterURLs,
@@ -67,8 +70,8 @@ export const lowestTerm = (ends: readonly LogPosition[]): bigint =>
   ends.map(({ logTerm }) => logTerm).reduce((a, b) => (a < b ? a : b));
 
 /**
- * The last raft log entry that all members have. Only that can be committed, so a new feeder replaces what follows. The commit index of a member would be too
- * early: etcd does not sync it to the disk.
+ * The last raft log entry that all members have. Only that can be committed, so a new feeder replaces what follows. The
+ * commit index of a member would be too early: etcd does not sync it to the disk.
  */
 export function lastCommonEntry(logs: readonly MemberLogState[]): LogPosition {
   const logTerm = lowestTerm(logs.map(({ end }) => end));

@@ -15,9 +15,9 @@ export interface RaftEntryContent {
 export const emptyEntry: RaftEntryContent = { type: EntryType.ENTRY_NORMAL, data: new Uint8Array() };
 
 /**
- * The encoded header that makes a raft request run as the user root. It is appended to each: two messages of protobuf in a row are one message. Etcd panics on
- * an entry without an ID, and uses it only to find a waiting client. The user counts while authentication is on, and its revision is later than each change of
- * users and roles.
+ * The encoded header that makes a raft request run as the user root. It is appended to each: two messages of protobuf
+ * in a row are one message. Etcd panics on an entry without an ID, and uses it only to find a waiting client. The user
+ * counts while authentication is on, and its revision is later than each change of users and roles.
  */
 const rootHeader = toBinary(
   EnvelopeSchema,
@@ -34,7 +34,10 @@ export const entryAsRoot = (request: Uint8Array): RaftEntryContent => ({
 /** The size of the slices in which a larger raft payload is sent: TLS encrypts each write into a buffer of its own. */
 const sliceBytes = 2 ** 18;
 
-/** Encodes the field `entries` of a raft message, as chunks that share the memory of large payloads. `after`: the index before the first entry. */
+/**
+ * Encodes the field `entries` of a raft message, as chunks that share the memory of large payloads. `after`: the index
+ * before the first entry.
+ */
 export function encodeRaftEntries(
   contents: readonly RaftEntryContent[],
   term: bigint,
@@ -69,8 +72,8 @@ export function memberRemovalEntry(nodeId: bigint): RaftEntryContent {
 }
 
 /**
- * Classifies a raft proposal that a member sends to the feeder. `Name`: its own attributes, without which it serves no client. `Question`: a login, or a read
- * of users and roles. `Change`: all else.
+ * Classifies a raft proposal that a member sends to the feeder. `Name`: its own attributes, without which it serves no
+ * client. `Question`: a login, or a read of users and roles. `Change`: all else.
  */
 export function classifyProposal({ type, data }: RaftEntryContent): 'Name' | 'Question' | 'Change' {
   if (type !== EntryType.ENTRY_NORMAL) return 'Change';

@@ -1,7 +1,9 @@
-// The agent as the raft leader of restored members. They were restored with as many further voters as they are: the votes of the feeder. So they
-// elect nobody, let no lease expire, and accept no write of a client: their revisions come only from the entries that they are fed, in their order.
-// Through the client port, order would be lost or calls would be too slow, and leases would expire.
-// Danger avoided: an entry is committed that one member lacks. Another feeder would replace it there, and the data would differ without an error.
+// The agent as the raft leader of restored members. They were restored with as many further voters as they are: the
+// votes of the feeder. So they elect nobody, let no lease expire, and accept no write of a client: their revisions come
+// only from the entries that they are fed, in their order. Through the client port, order would be lost or calls would
+// be too slow, and leases would expire.
+// Danger avoided: an entry is committed that one member lacks. Another feeder would replace it there, and the data
+// would differ without an error.
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 import { quorumSize } from '../../etcd/quorum.ts';
@@ -33,7 +35,9 @@ const takeoverWaitForAllMs = 500;
 export class RaftFeeder implements Disposable {
   readonly #followers: FollowerGroup;
   readonly #heartbeats = setInterval(() => this.#sendHeartbeats(), heartbeatMs);
-  /** The last entry that all members have confirmed, and so the commit index. Undefined while the feeder does not lead. */
+  /**
+   * The last entry that all members have confirmed, and so the commit index. Undefined while the feeder does not lead.
+   */
   #end: LogPosition | undefined;
   /** Serializes appends: one message with entries is in flight at a time, and the feeder keeps no other entries. */
   #queue: Promise<unknown> = Promise.resolve();
@@ -69,14 +73,17 @@ export class RaftFeeder implements Disposable {
       .map(({ peerURL, error }) => (error === undefined ? { peerURL } : { peerURL, error }));
   }
 
-  /** What each further call throws: a `LeadershipError`, unless the Pod must end. Can also come while nothing is fed. */
+  /**
+   * What each further call throws: a `LeadershipError`, unless the Pod must end. Can also come while nothing is fed.
+   */
   get fatalError(): Error | undefined {
     return this.#followers.fatalError;
   }
 
   /**
-   * Becomes the leader, and resolves when all members follow. Their Status then tells where to go on. Members from different snapshots can have equal logs, so
-   * the caller compares their hashes. If an earlier feeder has given its removals to all members, this completes its takeover, and throws `TakenOver`.
+   * Becomes the leader, and resolves when all members follow. Their Status then tells where to go on. Members from
+   * different snapshots can have equal logs, so the caller compares their hashes. If an earlier feeder has given its
+   * removals to all members, this completes its takeover, and throws `TakenOver`.
    */
   lead(): Promise<void> {
     return this.#runExclusive(async () => {
@@ -89,8 +96,9 @@ export class RaftFeeder implements Disposable {
   }
 
   /**
-   * Commits requests, each an InternalRaftRequest without a header. Resolves to the index of the last one, when all members have them on their disks. The
-   * members apply them later, and one that fails there makes no revision and no error.
+   * Commits requests, each an InternalRaftRequest without a header. Resolves to the index of the last one, when all
+   * members have them on their disks. The members apply them later, and one that fails there makes no revision and no
+   * error.
    */
   feed(requests: readonly Uint8Array[]): Promise<bigint> {
     return this.#runExclusive(() => this.#commit(requests.map(entryAsRoot)));
@@ -101,7 +109,10 @@ export class RaftFeeder implements Disposable {
     await this.#runExclusive(() => this.#commit([emptyEntry]));
   }
 
-  /** Runs `calls` while the members answer logins, linearizable reads, and reads of users and roles. At other times a client must not trust a standby. */
+  /**
+   * Runs `calls` while the members answer logins, linearizable reads, and reads of users and roles. At other times a
+   * client must not trust a standby.
+   */
   async withReadsAllowed<T>(calls: () => Promise<T>): Promise<T> {
     this.#activeReadScopes += 1;
     try {
@@ -111,15 +122,20 @@ export class RaftFeeder implements Disposable {
     }
   }
 
-  /** Removes the votes. Resolves when a member knows that, and `finishTakeover` follows. There is no way back from the call on. */
+  /**
+   * Removes the votes. Resolves when a member knows that, and `finishTakeover` follows. There is no way back from the
+   * call on.
+   */
   async takeOver(): Promise<void> {
     const followers = this.#followers;
     await this.#runExclusive(async () => {
       const { all, voters } = followers;
       const start = performance.now();
-      // All members have all data. So from here on the rule of raft is enough, and a member that fails now does not prolong the outage.
+      // All members have all data. So from here on the rule of raft is enough, and a member that fails now does not
+      // prolong the outage.
       const needed = () => (performance.now() - start < takeoverWaitForAllMs ? all.length : quorumSize(followers.size));
-      // In one message: with only some of the votes removed, the members would elect a leader that tolerates no failure.
+      // In one message: with only some of the votes removed, the members would elect a leader that tolerates no
+      // failure.
       const last = await this.#append((voters?.votes ?? []).map(memberRemovalEntry), needed);
       this.#end = undefined;
       await handOverLeadership(followers, last);

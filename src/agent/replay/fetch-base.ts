@@ -1,4 +1,5 @@
-// The first step of a point-in-time recovery: plans it, downloads its base snapshot, and leaves the plan for the task Replay.
+// The first step of a point-in-time recovery: plans it, downloads its base snapshot, and leaves the plan for the task
+// Replay.
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -41,7 +42,8 @@ export interface ReplayPlan extends RestoreChoice {
 /** The name of the file in which the Fetch container leaves the recovery plan for the Replay container. */
 const replayPlanFile = 'route';
 
-// The file has the field names of earlier releases. With a mutable tag, the two containers can differ, and a plan that is not found skips the replay.
+// The file has the field names of earlier releases. With a mutable tag, the two containers can differ, and a plan that
+// is not found skips the replay.
 const writeReplayPlan = (copy: string, { restorePlan, ...rest }: ReplayPlan): Promise<void> =>
   writeFile(
     join(copy, replayPlanFile),
@@ -87,8 +89,8 @@ export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, to
 }
 
 /**
- * Warns, or throws in an unattended restore, if another cluster has taken over and has the newest writes. A person can want the old data, but the operator must
- * not start it by itself.
+ * Warns, or throws in an unattended restore, if another cluster has taken over and has the newest writes. A person can
+ * want the old data, but the operator must not start it by itself.
  */
 async function checkForSuccessor(
   catalog: HistoryCatalog,
@@ -108,7 +110,10 @@ async function checkForSuccessor(
 const readNamedSnapshot = async ({ manifest }: FetchTask, store: Store): Promise<ListedSnapshot | undefined> =>
   manifest === undefined ? undefined : { manifestName: manifest, manifest: await readManifest(manifest, store) };
 
-/** Downloads the chosen base snapshot, or another usable one of the same range. Returns the choice with the one that was taken. */
+/**
+ * Downloads the chosen base snapshot, or another usable one of the same range. Returns the choice with the one that was
+ * taken.
+ */
 async function downloadBase(task: FetchTask, choice: RestoreChoice, tools: FetchTools): Promise<RestoreChoice> {
   if (choice.restorePlan === undefined) {
     await checkAndDownload(task, choice.snapshot, tools);
@@ -141,7 +146,10 @@ async function checkAndDownload(task: FetchTask, snapshot: ListedSnapshot, tools
   await downloadVerifiedSnapshot(snapshot, restorePaths(task.folder).snapshot, tools);
 }
 
-/** Where in the store the continuous backup is: beside the snapshots, also after somebody has copied both to another place. */
+/**
+ * Where in the store the continuous backup is: beside the snapshots, also after somebody has copied both to another
+ * place.
+ */
 function historyLocationOf({ destination, cluster, manifest }: FetchTask): ReplayPlan['place'] {
   if (cluster !== undefined) return { destination, cluster };
   if (manifest === undefined) throw new Bug('a task that names neither a manifest nor a cluster');

@@ -6,10 +6,15 @@ import type { LogPosition } from './common-log.ts';
 import { totalBytes } from '../../etcd/byte-writer.ts';
 import type { PeerMemberList, OutgoingRaftMessage, RaftTransport } from './raft-transport.ts';
 
-/** How long the feeder waits for a member's answer before it resends a raft message. A message that was received can still get lost, as can its answer. */
+/**
+ * How long the feeder waits for a member's answer before it resends a raft message. A message that was received can
+ * still get lost, as can its answer.
+ */
 const resendIntervalMs = 1_000;
 
-/** After so long without a raft message, a member counts as silent. Longer than it waits between two requests for votes. */
+/**
+ * After so long without a raft message, a member counts as silent. Longer than it waits between two requests for votes.
+ */
 const silenceThresholdMs = 2_500;
 
 /** The assumed speed at which a member writes entries to its log. It answers nothing meanwhile. */
@@ -47,7 +52,10 @@ export class RaftFollower {
     return performance.now() - this.#lastMessageAt > silenceThresholdMs + allowanceMs;
   }
 
-  /** Updates the state from a message of the member. `since`: the first term of this feeder. An answer with a lower term was meant for an earlier one. */
+  /**
+   * Updates the state from a message of the member. `since`: the first term of this feeder. An answer with a lower term
+   * was meant for an earlier one.
+   */
   onMessage(message: RaftMessage, since: bigint | undefined): void {
     const { type, term, index, logTerm, reject } = message;
     this.#lastMessageAt = performance.now();
@@ -70,7 +78,10 @@ export class RaftFollower {
     return status === 204;
   }
 
-  /** Sends a message, or resends it when that is due. Call it until the member has answered, with the same object `what` each time. */
+  /**
+   * Sends a message, or resends it when that is due. Call it until the member has answered, with the same object `what`
+   * each time.
+   */
   sendIfDue(what: object, message: OutgoingRaftMessage, entries: readonly Uint8Array[] = []): void {
     const last = this.#sent;
     if (last?.what !== what) this.#writeAllowanceMs = 0;

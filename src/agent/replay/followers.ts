@@ -1,4 +1,5 @@
-// The members that a feeder leads: who they are, in which term the feeder speaks to them, and when it must stop for good.
+// The members that a feeder leads: who they are, in which term the feeder speaks to them, and when it must stop for
+// good.
 // Danger avoided: a feeder disturbs a leader that the members have elected, or a feeder that has replaced it.
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 import { agreedVoters, type VoterIDs } from './common-log.ts';
@@ -20,8 +21,8 @@ export interface LeaderSettings extends TransportSettings {
 }
 
 /**
- * How many raft terms are reserved for each successive feeder (replication agent) of a standby. A member without a leader and without pre-vote uses up one term
- * a second.
+ * How many raft terms are reserved for each successive feeder (replication agent) of a standby. A member without a
+ * leader and without pre-vote uses up one term a second.
  */
 const termsPerFeeder = 1n << 24n;
 
@@ -78,8 +79,9 @@ export class FollowerGroup implements Disposable {
   }
 
   /**
-   * Resolves to whether all members have answered, and still have all votes. Only then can the feeder take a new term: a member that leads
-   * has removed a vote. False also if a leader's message has arrived meanwhile, because the lists can be older than that leader.
+   * Resolves to whether all members have answered, and still have all votes. Only then can the feeder take a new term:
+   * a member that leads has removed a vote. False also if a leader's message has arrived meanwhile, because the lists
+   * can be older than that leader.
    */
   async verifyMembership(): Promise<boolean> {
     const leaderMessages = this.#leaderMessages;
@@ -105,8 +107,9 @@ export class FollowerGroup implements Disposable {
   }
 
   /**
-   * At each heartbeat: checks the membership if a member refuses the feeder or has a higher term, and takes a new term in the latter case. A member has a
-   * higher term after it has missed heartbeats, and refuses a vote that it has removed.
+   * At each heartbeat: checks the membership if a member refuses the feeder or has a higher term, and takes a new term
+   * in the latter case. A member has a higher term after it has missed heartbeats, and refuses a vote that it has
+   * removed.
    */
   recoverLeadIfNeeded(): void {
     if (this.#isVerifying || !(this.#highestSeenTerm > this.#term || this.all.some(({ isRefusing }) => isRefusing)))
@@ -118,7 +121,10 @@ export class FollowerGroup implements Disposable {
       .finally(() => (this.#isVerifying = false));
   }
 
-  /** Waits until `isSo` holds, or throws after the timeout. `ask` is called at each message and each heartbeat. One caller waits at a time. */
+  /**
+   * Waits until `isSo` holds, or throws after the timeout. `ask` is called at each message and each heartbeat. One
+   * caller waits at a time.
+   */
   async waitUntil(isSo: () => boolean, ask: () => unknown): Promise<void> {
     const { stopping, patienceMs } = this.#settings;
     const end = performance.now() + patienceMs;
@@ -159,8 +165,9 @@ export class FollowerGroup implements Disposable {
   }
 
   /**
-   * Ends the feeder if the member's own list lacks a vote. Its message proves nothing: without peer TLS, anybody can send one. Until the list arrives, a real
-   * leader is safe: its followers reject the feeder's term, and `verifyMembership` allows no new one. It also repeats its message.
+   * Ends the feeder if the member's own list lacks a vote. Its message proves nothing: without peer TLS, anybody can
+   * send one. Until the list arrives, a real leader is safe: its followers reject the feeder's term, and
+   * `verifyMembership` allows no new one. It also repeats its message.
    */
   #verifyTakeover(follower: RaftFollower): void {
     this.#leaderMessages += 1;

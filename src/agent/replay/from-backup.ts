@@ -12,7 +12,10 @@ import { findNewestSnapshot } from '../restore/newest-snapshot.ts';
 import { chooseFromBackup, stillGrowingError } from './choose-from-backup.ts';
 import type { RestoreChoice } from './choose.ts';
 
-/** Plans the restore of `bootstrap.fromBackup`, to the newest state in the store. Throws NoBackup only if both folders of the cluster have no object at all. */
+/**
+ * Plans the restore of `bootstrap.fromBackup`, to the newest state in the store. Throws NoBackup only if both folders
+ * of the cluster have no object at all.
+ */
 export async function planFromBackup(
   catalog: HistoryCatalog,
   listing: HistoryListing,
@@ -38,7 +41,10 @@ async function lacksIndex(catalog: HistoryCatalog, { snapshots, runs }: HistoryL
   return (await listNames(catalog, `${catalog.folder}${id}/`)).some((name) => name !== replacedFileName(catalog, id));
 }
 
-/** Lists the object names under a prefix of the backup store, without the objects with which consoles show an empty folder. */
+/**
+ * Lists the object names under a prefix of the backup store, without the objects with which consoles show an empty
+ * folder.
+ */
 const listNames = async ({ store }: HistoryCatalog, prefix: string): Promise<readonly string[]> =>
   (await store.list(prefix)).map(({ name }) => name).filter((name) => !name.endsWith('/'));
 

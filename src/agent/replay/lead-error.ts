@@ -5,7 +5,10 @@ import { AgentError } from '../failure.ts';
 export type LeadershipLossReason =
   /** The removal of votes is committed: the members elect their own leader. */
   | 'TakenOver'
-  /** A member has lost entries, for example because it was restored again alone. The standby must start over from a new base. */
+  /**
+   * A member has lost entries, for example because it was restored again alone. The standby must start over from a new
+   * base.
+   */
   | 'LogsDiffer'
   /** The members are of different clusters, or have other voters than themselves and the votes. */
   | 'WrongMembers'

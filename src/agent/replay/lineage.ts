@@ -1,11 +1,15 @@
 // Whether an etcd cluster continues the others that have backups in its folder. Pure.
-// Danger avoided: a restore prefers a cluster that started empty, or one of two that ran at the same time, and nobody notices.
+// Danger avoided: a restore prefers a cluster that started empty, or one of two that ran at the same time, and nobody
+// notices.
 import { defaultRevisionJump } from '../../crd/helpers/recovery.ts';
 import { AgentError } from '../failure.ts';
 import type { ClusterBackups } from '../history/inventory.ts';
 import { maxHandoverMs } from '../history/restore-plan.ts';
 
-/** Throws SnapshotUnclear unless the etcd cluster chosen for a restore clearly continues all others with backups in the same folder. */
+/**
+ * Throws SnapshotUnclear unless the etcd cluster chosen for a restore clearly continues all others with backups in the
+ * same folder.
+ */
 export function assertContinuesOthers(chosen: ClusterBackups, all: readonly ClusterBackups[]): void {
   const others = all.filter((each) => each !== chosen).sort((a, b) => Number(b.revision - a.revision));
   for (const other of others) {
@@ -14,7 +18,10 @@ export function assertContinuesOthers(chosen: ClusterBackups, all: readonly Clus
   }
 }
 
-/** Why the etcd cluster chosen for a restore possibly does not continue another one: both ran at once, or it can lack that data. Else undefined. */
+/**
+ * Why the etcd cluster chosen for a restore possibly does not continue another one: both ran at once, or it can lack
+ * that data. Else undefined.
+ */
 function ambiguityMessage(chosen: ClusterBackups, other: ClusterBackups): string | undefined {
   const [earlier, later] = other.until <= chosen.until ? [other, chosen] : [chosen, other];
   const hasJumped = later.revision > defaultRevisionJump && later.revision > earlier.revision;
@@ -25,8 +32,8 @@ function ambiguityMessage(chosen: ClusterBackups, other: ClusterBackups): string
 }
 
 /**
- * The message if it is unclear which earlier cluster's data the chosen backup has, because a cluster in between possibly started empty, and got writes. The
- * store does not say whose data a restore or a quorum recovery took.
+ * The message if it is unclear which earlier cluster's data the chosen backup has, because a cluster in between
+ * possibly started empty, and got writes. The store does not say whose data a restore or a quorum recovery took.
  */
 function parentAmbiguityMessage(
   chosen: ClusterBackups,

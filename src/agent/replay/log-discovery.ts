@@ -4,7 +4,10 @@ import { lastCommonEntry, lowestTerm, type LogPosition } from './common-log.ts';
 import type { RaftFollower } from './follower.ts';
 import type { FollowerGroup } from './followers.ts';
 
-/** A raft index beyond any log. So each member rejects an append there, and names its last entry up to the term of the probe. */
+/**
+ * A raft index beyond any log. So each member rejects an append there, and names its last entry up to the term of the
+ * probe.
+ */
 const unreachableIndex = 1n << 60n;
 
 /** Probes the members in a new raft term, to find the last log entry that all of them have. */
@@ -13,7 +16,8 @@ export async function findCommonEnd(followers: FollowerGroup): Promise<LogPositi
   for (let round = 0n; ; round += 2n) {
     await waitForVoteRequests(followers);
     followers.startNewTerm();
-    // From the first answer on, no earlier feeder changes a log. Until then one could, so the requests for votes are possibly old.
+    // From the first answer on, no earlier feeder changes a log. Until then one could, so the requests for votes are
+    // possibly old.
     const lasts = await collectRejectHints(followers, { index: unreachableIndex + round, logTerm: unreachableIndex });
     const ends = all.flatMap(({ end }, at) => (end !== undefined && matchesLogEnd(end, lasts[at]) ? [end] : []));
     for (const follower of all) follower.end = undefined;
@@ -57,7 +61,8 @@ async function waitForVoteRequests(followers: FollowerGroup): Promise<void> {
       isReady = haveAsked;
       const led = all.filter(({ end, isSilent }) => end === undefined && !isSilent);
       if (led.length === 0 || !followers.areInEarlierTerm) return;
-      // An earlier feeder still runs, for example on a node that is cut off from Kubernetes. A higher term makes the members ignore it.
+      // An earlier feeder still runs, for example on a node that is cut off from Kubernetes. A higher term makes the
+      // members ignore it.
       followers.startNewTerm();
       await Promise.all(all.map((follower) => follower.send(followers.message(MessageType.MSG_APP, logStart))));
     },

@@ -1,4 +1,5 @@
-// Gives the users of replayed data the passwords of the newest snapshot. No call of etcd reads the hash of a password, so a history has none.
+// Gives the users of replayed data the passwords of the newest snapshot. No call of etcd reads the hash of a password,
+// so a history has none.
 // Danger avoided: a restore brings back a password that was replaced after its base, and locks out who has the new one.
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { BinaryReader } from '@bufbuild/protobuf/wire';
@@ -20,8 +21,8 @@ export function newestSnapshotAfter(
 }
 
 /**
- * Copies the password hashes of `newest` into the snapshot at `path`. This changes its file, because etcd 3.4 accepts no hash in its log. Resolves to a warning
- * if the newest snapshot is of no use. An outage of the store throws.
+ * Copies the password hashes of `newest` into the snapshot at `path`. This changes its file, because etcd 3.4 accepts
+ * no hash in its log. Resolves to a warning if the newest snapshot is of no use. An outage of the store throws.
  */
 export async function applyNewestPasswords(
   path: string,

@@ -1,4 +1,5 @@
-// Applies the entries of a history to the replaying etcd in batches, and verifies each hash that the recorder has stored.
+// Applies the entries of a history to the replaying etcd in batches, and verifies each hash that the recorder has
+// stored.
 import type { DataHash } from '../../etcd/etcd.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { AgentError } from '../failure.ts';
@@ -7,7 +8,10 @@ import type { RaftRequestBuilder } from '../history/requests.ts';
 import type { ReplayEtcd } from './replay-etcd.ts';
 import type { RestoredPoint } from '../protocol/replay-task.ts';
 
-/** The size limits of one batch of writes in a continuous backup replay. Each batch costs a disk write and a status call. Larger ones gain nothing. */
+/**
+ * The size limits of one batch of writes in a continuous backup replay. Each batch costs a disk write and a status
+ * call. Larger ones gain nothing.
+ */
 const batchLimits = { requests: 2_000, bytes: 2 ** 20 };
 
 /** How far the database can exceed the quota during the replay, because a compaction can come soon. */
@@ -77,7 +81,10 @@ export class HistoryPlayer {
     this.#applied.catch(() => undefined);
   }
 
-  /** Throws if the replayed data has another hash than the recorded one. Skipped unless both have the same compact revision. */
+  /**
+   * Throws if the replayed data has another hash than the recorded one. Skipped unless both have the same compact
+   * revision.
+   */
   async #verifyHash({ hash, revision, compactRevision }: DataHash): Promise<void> {
     await this.#flush();
     await this.#applied;

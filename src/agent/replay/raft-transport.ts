@@ -1,4 +1,5 @@
-// How raft messages travel between members: each one is a POST to /raft at the peer URL of the receiver. Knows nothing about their meaning.
+// How raft messages travel between members: each one is a POST to /raft at the peer URL of the receiver. Knows nothing
+// about their meaning.
 import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
@@ -22,7 +23,10 @@ export interface TransportSettings {
 
 /** The certificate and the expected peer name for TLS on raft connections. */
 export interface PeerTLS {
-  /** Called for each request, because certificates are renewed. The certificate has `peerName` and the host of `ownURLs`. */
+  /**
+   * Called for each request, because certificates are renewed. The certificate has `peerName` and the host of
+   * `ownURLs`.
+   */
   readonly identity: () => Promise<ClientIdentity>;
   /** A name in the certificate of each peer. The CA possibly signs for others too. */
   readonly peerName: string;
@@ -52,7 +56,10 @@ const maxSingleWriteBytes = 2 ** 16;
 /** The timeout for sending a raft request of this size. A Pod that is gone does not close its connections. */
 const sendTimeoutMs = (bytes: number): number => 3_000 + Math.ceil(bytes / 1_000);
 
-/** Handles a received raft message, and returns whether it is accepted. Only the headers of an accepted message are echoed. */
+/**
+ * Handles a received raft message, and returns whether it is accepted. Only the headers of an accepted message are
+ * echoed.
+ */
 type MessageHandler = (message: RaftMessage, clusterID: string) => boolean;
 
 /** Sends and receives raft messages over HTTP, as an etcd peer does. */
@@ -81,13 +88,16 @@ export class RaftTransport implements Disposable {
     }
   }
 
-  /** Resolves to the status of HTTP. Also after 204, only an answer of the member shows that the message has arrived. */
+  /**
+   * Resolves to the status of HTTP. Also after 204, only an answer of the member shows that the message has arrived.
+   */
   async send(peerURL: string, message: OutgoingRaftMessage, entries: readonly Uint8Array[] = []): Promise<number> {
     const headers = { ...this.#clusterHeaders, 'x-server-from': (message.from ?? 0n).toString(16) };
     // Two messages of protobuf in a row are one message, so the entries for all members are encoded once.
     const body = [encodeRaftMessage(message), ...entries];
     const answer = await this.#request(new URL('/raft', peerURL), { method: 'POST', headers }, body);
-    // Drops the body of a refusal: etcd never ends it, and can leave the connection open. In a cutover, waiting for it would prolong the outage.
+    // Drops the body of a refusal: etcd never ends it, and can leave the connection open. In a cutover, waiting for it
+    // would prolong the outage.
     if (answer.statusCode === 204) await readBody(answer).catch(() => undefined);
     else answer.destroy();
     return answer.statusCode ?? 0;
@@ -131,7 +141,8 @@ export class RaftTransport implements Disposable {
     const { socket, method, url = '' } = request;
     if (socket instanceof TLSSocket && socket.getPeerX509Certificate()?.checkHost(this.#tls.peerName) === undefined)
       return void response.writeHead(401).end();
-    // Members prefer streams, and send single requests while they have none. After a refusal they would connect again ten times a second.
+    // Members prefer streams, and send single requests while they have none. After a refusal they would connect again
+    // ten times a second.
     if (url.startsWith('/raft/stream/')) return;
     // Otherwise members fill their logs with warnings.
     if (url === '/raft/probing') return void response.end(JSON.stringify({ OK: true, Now: new Date() }));
@@ -165,7 +176,9 @@ export class RaftTransport implements Disposable {
   }
 }
 
-/** Reads the body of an HTTP request or response of the raft transport to its end. Undefined if it is too large to keep. */
+/**
+ * Reads the body of an HTTP request or response of the raft transport to its end. Undefined if it is too large to keep.
+ */
 async function readBody(body: AsyncIterable<Buffer>): Promise<Buffer | undefined> {
   const pieces: Buffer[] = [];
   let bytes = 0;

@@ -1,5 +1,7 @@
-// The etcd that replays a history, in the same Pod as the agent. The agent feeds it through the peer port, and asks it through the client port.
-// Danger avoided: an entry fails without a word, for example a put whose lease is unknown, and all later revisions are off by one.
+// The etcd that replays a history, in the same Pod as the agent. The agent feeds it through the peer port, and asks it
+// through the client port.
+// Danger avoided: an entry fails without a word, for example a put whose lease is unknown, and all later revisions are
+// off by one.
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MemberCall } from '../../etcd/call.ts';
@@ -38,7 +40,10 @@ export class ReplayEtcd implements Disposable {
     this.#feeder = feeder;
   }
 
-  /** Waits for etcd, and becomes its raft leader. `folder` has the certificate, by which etcd knows the agent as root. `size`: bytes of the database. */
+  /**
+   * Waits for etcd, and becomes its raft leader. `folder` has the certificate, by which etcd knows the agent as root.
+   * `size`: bytes of the database.
+   */
   static async open(folder: string, size: number, tools: SaveCloneTools): Promise<ReplayEtcd> {
     const { host, stopping } = tools;
     const identity = await readClientIdentity(folder);
@@ -78,7 +83,10 @@ export class ReplayEtcd implements Disposable {
     return { hash, revision, compactRevision: compactRevision < 0n ? 0n : compactRevision };
   }
 
-  /** Defragments at `most` bytes, and throws if that does not help. This etcd has no quota of its own, because it compacts later than the cluster did. */
+  /**
+   * Defragments at `most` bytes, and throws if that does not help. This etcd has no quota of its own, because it
+   * compacts later than the cluster did.
+   */
   async enforceSizeLimit(most: number, quota: number): Promise<void> {
     if (this.size < most) return;
     await this.#defragment();
@@ -87,7 +95,10 @@ export class ReplayEtcd implements Disposable {
     throw new AgentError('VolumeTooSmall', `${has}, and the database quota of the member is ${formatBytes(quota)}.`);
   }
 
-  /** Deletes all keys and defragments, to give the room back to the volume. The process cannot end before its Pod, and would keep a deleted file. */
+  /**
+   * Deletes all keys and defragments, to give the room back to the volume. The process cannot end before its Pod, and
+   * would keep a deleted file.
+   */
   async freeDiskSpace(): Promise<void> {
     const all = { key: new Uint8Array([0]), rangeEnd: new Uint8Array([0]) };
     await this.#waitForApplied(
@@ -147,7 +158,8 @@ export class ReplayEtcd implements Disposable {
   }
 
   async #defragment(): Promise<void> {
-    // Etcd deletes old values in the background, and no call waits for that without a write. It first compacts its index, which frees nothing.
+    // Etcd deletes old values in the background, and no call waits for that without a write. It first compacts its
+    // index, which frees nothing.
     const quietMs = 1_000 + databaseReadAllowanceMs(this.size) / 10;
     for (let before; before !== this.#status?.dbSizeInUse; await this.#waitForApplied(0n)) {
       before = this.#status?.dbSizeInUse;

@@ -1,6 +1,7 @@
-// Replays a history into a temporary etcd, up to the recovery target. Its data then takes the place of the download, and the restore goes on as for any
-// snapshot. So the jump of revisions and its compaction come last.
-// Danger avoided: the replay has other data than the cluster had, and nobody notices. Why like this: docs/decisions/0033-restores-to-a-moment.md
+// Replays a history into a temporary etcd, up to the recovery target. Its data then takes the place of the download,
+// and the restore goes on as for any snapshot. So the jump of revisions and its compaction come last.
+// Danger avoided: the replay has other data than the cluster had, and nobody notices. Why like this:
+// docs/decisions/0033-restores-to-a-moment.md
 import { rm, statfs } from 'node:fs/promises';
 import { restorePaths } from '../../etcd/restore.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -29,10 +30,16 @@ import { HistoryPlayer } from './player.ts';
 import type { RestoredPoint, ReplayTask } from '../protocol/replay-task.ts';
 import { assertBackupUnchanged } from './from-backup.ts';
 
-/** The dependencies for replaying a continuous backup: the store, decryption keys, and the address and timeouts of the temporary etcd. */
+/**
+ * The dependencies for replaying a continuous backup: the store, decryption keys, and the address and timeouts of the
+ * temporary etcd.
+ */
 export type ReplayTools = FetchTools & SaveCloneTools;
 
-/** Runs the task Replay: applies the writes in the continuous backup to the downloaded snapshot, up to the recovery target. */
+/**
+ * Runs the task Replay: applies the writes in the continuous backup to the downloaded snapshot, up to the recovery
+ * target.
+ */
 export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promise<AgentAnswer> {
   const route = await readReplayPlan(task.copy);
   const { snapshot, restorePlan, warning, newest } = route;
@@ -62,8 +69,8 @@ const catalogOf = ({ place }: ReplayPlan, { store }: ReplayTools): HistoryCatalo
   new HistoryCatalog(store, place.destination, place.cluster);
 
 /**
- * Handles a restore with nothing to replay: keeps the downloaded snapshot, and frees the temporary etcd's disk space if the final restore would not fit on the
- * volume.
+ * Handles a restore with nothing to replay: keeps the downloaded snapshot, and frees the temporary etcd's disk space if
+ * the final restore would not fit on the volume.
  */
 async function skipReplay(task: ReplayTask, tools: ReplayTools): Promise<Partial<RestoredPoint>> {
   if (await hasRoomForRestore(task)) return {};
@@ -111,7 +118,10 @@ async function hasRoomForRestore({ folder }: ReplayTask): Promise<boolean> {
 /** The room that etcd's tool needs for a WAL, beside that for the database. */
 const walReserveBytes = 256 * 2 ** 20;
 
-/** Applies continuous backup entries to the temporary etcd, up to the recovery target. Returns the time reached, and a warning if it had to stop early. */
+/**
+ * Applies continuous backup entries to the temporary etcd, up to the recovery target. Returns the time reached, and a
+ * warning if it had to stop early.
+ */
 async function playToTarget(
   player: HistoryPlayer,
   plan: PlanWithReplay,
@@ -142,7 +152,10 @@ async function playToTarget(
   return { time: rfc3339(lastTime()) };
 }
 
-/** Whether an unattended restore goes on with less data after this error. Only if another attempt would meet it again: an outage must not cost writes. */
+/**
+ * Whether an unattended restore goes on with less data after this error. Only if another attempt would meet it again:
+ * an outage must not cost writes.
+ */
 const allowsPartialRestore = (
   error: unknown,
   { replay }: ReplayPlan,

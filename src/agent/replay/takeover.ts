@@ -11,15 +11,19 @@ import type { FollowerGroup } from './followers.ts';
 /** The pause between two attempts while the feeder hands the raft leadership to a member. */
 const retryIntervalMs = 10;
 
-/** How often MsgTimeoutNow is sent. A member ignores it while it still applies a removal. Once it has a new term, it ignores the further ones. */
+/**
+ * How often MsgTimeoutNow is sent. A member ignores it while it still applies a removal. Once it has a new term, it
+ * ignores the further ones.
+ */
 const timeoutNowAttempts = 4;
 
 /**
- * Hands raft leadership from the feeder to the standby: commits the removal of the feeder's votes, and makes a member start an election. `removals`: the last
- * of those entries, which most members have on their disks.
+ * Hands raft leadership from the feeder to the standby: commits the removal of the feeder's votes, and makes a member
+ * start an election. `removals`: the last of those entries, which most members have on their disks.
  */
 export async function handOverLeadership(followers: FollowerGroup, removals: LogPosition): Promise<void> {
-  // Etcd syncs its commit index only together with an entry. Without one, a member that is killed now could refuse the votes and still need them.
+  // Etcd syncs its commit index only together with an entry. Without one, a member that is killed now could refuse the
+  // votes and still need them.
   const entries = [{ ...emptyEntry, term: removals.logTerm, index: removals.index + 1n }];
   const commit = () => followers.message(MessageType.MSG_APP, { ...removals, commit: removals.index, entries });
   const asked = new Set<RaftFollower>();
@@ -48,8 +52,9 @@ export async function handOverLeadership(followers: FollowerGroup, removals: Log
 }
 
 /**
- * Completes a standby's takeover after its replication agent has stopped leading: removes that agent's leftover voters from the member list. Throws until the
- * members have their own leader, so callers retry. A power loss between the removals can leave such a voter, which would count for the quorum and never answer.
+ * Completes a standby's takeover after its replication agent has stopped leading: removes that agent's leftover voters
+ * from the member list. Throws until the members have their own leader, so callers retry. A power loss between the
+ * removals can leave such a voter, which would count for the quorum and never answer.
  */
 export async function finishTakeover(call: MemberCall, ownURLs: readonly string[]): Promise<void> {
   await call.linearizableRead();

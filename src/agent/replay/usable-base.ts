@@ -1,9 +1,13 @@
-// Tries the bases of a recovery target one after the other. Each leads to the same data, so one that is of no use only costs time.
+// Tries the bases of a recovery target one after the other. Each leads to the same data, so one that is of no use only
+// costs time.
 import { AgentError } from '../failure.ts';
 import type { BaseSnapshot } from '../history/continuous-ranges.ts';
 import type { RestorePlan } from '../history/restore-plan.ts';
 
-/** The failure reasons that concern only one snapshot, so that a restore tries another base. An outage of the store would hit the next one too. */
+/**
+ * The failure reasons that concern only one snapshot, so that a restore tries another base. An outage of the store
+ * would hit the next one too.
+ */
 const snapshotSpecificReasons: ReadonlySet<AgentError['reason']> = new Set([
   'SnapshotDamaged',
   'SnapshotNotFound',
@@ -17,7 +21,10 @@ const snapshotSpecificReasons: ReadonlySet<AgentError['reason']> = new Set([
 const isUnusableSnapshot = (error: unknown): error is AgentError =>
   error instanceof AgentError && snapshotSpecificReasons.has(error.reason);
 
-/** Resolves to the restore plan with the first base snapshot that `fetch` accepts. Without one, it throws the failure of the preferred base. */
+/**
+ * Resolves to the restore plan with the first base snapshot that `fetch` accepts. Without one, it throws the failure of
+ * the preferred base.
+ */
 export async function fetchFirstUsableBase(
   restorePlan: RestorePlan,
   fetch: (base: BaseSnapshot) => Promise<void>,

@@ -1,5 +1,7 @@
-// Copies the data of an old member whose cluster has lost its quorum. The old volume is mounted read-only, so that another attempt finds the same.
-// Danger avoided: etcd drops acknowledged writes if it starts alone on data whose last entries are not marked as committed.
+// Copies the data of an old member whose cluster has lost its quorum. The old volume is mounted read-only, so that
+// another attempt finds the same.
+// Danger avoided: etcd drops acknowledged writes if it starts alone on data whose last entries are not marked as
+// committed.
 import { cp, mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isolatedServerName, restorePaths } from '../../etcd/restore.ts';
@@ -15,7 +17,10 @@ import { writeRestoreSource, answerIfAlreadyRestored, failIfDiskFull } from '../
 import { withIdleTimeout } from '../idle-timeout.ts';
 import type { AgentAnswer, CloneMemberTask, ReadLogTask, SaveCloneTask } from '../protocol/task.ts';
 
-/** Copies a surviving member's data to the new volume after a loss of quorum, and marks all its WAL entries as committed. */
+/**
+ * Copies a surviving member's data to the new volume after a loss of quorum, and marks all its WAL entries as
+ * committed.
+ */
 export async function cloneMemberData(task: CloneMemberTask): Promise<AgentAnswer> {
   const before = await answerIfAlreadyRestored(task);
   if (before !== undefined) return before;

@@ -61,7 +61,10 @@ async function requestPeerHashKV(peerURL: string, revision: string): Promise<str
   return answer === undefined ? '' : text(answer);
 }
 
-/** Parses the hash from a member's JSON response to a HashKV request. Undefined for any other answer, for example that it lacks the revision. */
+/**
+ * Parses the hash from a member's JSON response to a HashKV request. Undefined for any other answer, for example that
+ * it lacks the revision.
+ */
 function parseHash(answer: string): number | undefined {
   try {
     return Object(JSON.parse(answer)).hash;
@@ -71,7 +74,10 @@ function parseHash(answer: string): number | undefined {
   }
 }
 
-/** Renames the manifest to its rejected name. The data stays for people. Another attempt has possibly written that name already. */
+/**
+ * Renames the manifest to its rejected name. The data stays for people. Another attempt has possibly written that name
+ * already.
+ */
 async function markRejected(store: Store, name: string, manifest: SnapshotManifest): Promise<void> {
   await writeManifest(rejectedManifestName(name), manifest, store).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'Exists') throw error;

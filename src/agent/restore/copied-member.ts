@@ -39,7 +39,9 @@ async function readValue(database: string, bucketName: string, key: string): Pro
 const newestSnapshotIndex = async (folder: string): Promise<number> =>
   Math.max(...(await readdir(folder)).map((name) => Number.parseInt(/-([\da-f]+)\.snap$/.exec(name)?.[1] ?? '0', 16)));
 
-/** Rethrows an error about a copy's content as DataDamaged. A failed system call, such as for a permission, can pass. */
+/**
+ * Rethrows an error about a copy's content as DataDamaged. A failed system call, such as for a permission, can pass.
+ */
 function rethrowAsDamage(error: NodeJS.ErrnoException): never {
   if (error.syscall !== undefined && error.code !== 'ENOENT') throw error;
   throw new AgentError('DataDamaged', `The copy cannot be used: ${errorClause(error)}.`);

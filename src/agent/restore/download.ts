@@ -13,7 +13,9 @@ import { failIfDiskFull } from '../formats/restored-volume.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 import { readObject, type ReadTools } from '../snapshot/transfer.ts';
 
-/** The dependencies for downloading a snapshot: the store, progress reports, the shutdown signal and decryption keys. */
+/**
+ * The dependencies for downloading a snapshot: the store, progress reports, the shutdown signal and decryption keys.
+ */
 export interface FetchTools extends ReadTools {
   /** The folder with the identities of age. */
   readonly identities: string;
@@ -32,16 +34,22 @@ export const downloadVerifiedSnapshot = (found: FoundSnapshot, path: string, too
   download(found, path, tools, 'Computed');
 
 /**
- * Downloads a snapshot that `snapshot restore` reads next. That tool hashes the database and compares it with the digest at the end of the file, so only
- * this digest is compared with the manifest here. The checksum of zstd still finds a damaged object. Hashing can take most of the time of a download.
+ * Downloads a snapshot that `snapshot restore` reads next. That tool hashes the database and compares it with the
+ * digest at the end of the file, so only this digest is compared with the manifest here. The checksum of zstd still
+ * finds a damaged object. Hashing can take most of the time of a download.
  */
 export const downloadForRestoreTool = (found: FoundSnapshot, path: string, tools: FetchTools): Promise<void> =>
   download(found, path, tools, found.manifest.object.compression === 'Zstd' ? 'Appended' : 'Computed');
 
-/** Which digest is compared with the manifest: one that is computed from the data, or the one that etcd has appended. */
+/**
+ * Which digest is compared with the manifest: one that is computed from the data, or the one that etcd has appended.
+ */
 type DigestSource = 'Computed' | 'Appended';
 
-/** Downloads a snapshot from the store to a file: decrypts and decompresses it, checks its digest, and reports the progress. */
+/**
+ * Downloads a snapshot from the store to a file: decrypts and decompresses it, checks its digest, and reports the
+ * progress.
+ */
 async function download(
   { manifest, manifestName }: FoundSnapshot,
   path: string,
@@ -87,7 +95,10 @@ function decompress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array
 /** The bytes of the SHA-256 at the end of an etcd snapshot. */
 const digestSize = 32;
 
-/** Passes the database and etcd's trailing digest through, and throws if they differ from the manifest. The object needs no check: the database counts. */
+/**
+ * Passes the database and etcd's trailing digest through, and throws if they differ from the manifest. The object needs
+ * no check: the database counts.
+ */
 async function* verifyDigest(
   content: AsyncIterable<Uint8Array>,
   { size, sha256 }: SnapshotManifest['database'],
@@ -112,7 +123,10 @@ async function* verifyDigest(
   }
 }
 
-/** Reports an error of a snapshot download as damaged data, unless it comes from the store or the agent: all others come from decoding. */
+/**
+ * Reports an error of a snapshot download as damaged data, unless it comes from the store or the agent: all others come
+ * from decoding.
+ */
 const classifyReadError = (error: unknown): Error =>
   error instanceof AgentError || error instanceof StoreError
     ? error

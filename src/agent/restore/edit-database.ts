@@ -1,5 +1,6 @@
-// Turns off what comes back with the data of a snapshot and would stop the new cluster: alarms, a downgrade, and authentication if the spec
-// asks for that. This changes the file before any member runs on it. So no client sees an alarm, and members can join at once.
+// Turns off what comes back with the data of a snapshot and would stop the new cluster: alarms, a downgrade, and
+// authentication if the spec asks for that. This changes the file before any member runs on it. So no client sees an
+// alarm, and members can join at once.
 import { open, type FileHandle } from 'node:fs/promises';
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import { clearPage, leafEntries, inlineBucketPage, readBucket } from '../formats/bbolt.ts';
@@ -11,7 +12,10 @@ import {
   type BoltPage,
 } from '../formats/database-file.ts';
 
-/** Clears alarms and a downgrade, and with `auth` turns authentication off, in the database at `path`, which no process must use. */
+/**
+ * Clears alarms and a downgrade, and with `auth` turns authentication off, in the database at `path`, which no process
+ * must use.
+ */
 export const clearBlockingState = (path: string, { auth }: { readonly auth: boolean }): Promise<void> =>
   editBuckets(path, auth ? { ...alarmAndDowngradeEdits, ...disableAuthEdits } : alarmAndDowngradeEdits);
 
@@ -33,8 +37,8 @@ export async function editBuckets(path: string, edits: BucketEdits): Promise<voi
 }
 
 /**
- * Gives each lease its full TTL again. A checkpoint in a snapshot knows nothing of later renewals, and a member without checkpoints never clears it. Either
- * way, etcd would delete the keys of a lease that its client renews in time.
+ * Gives each lease its full TTL again. A checkpoint in a snapshot knows nothing of later renewals, and a member without
+ * checkpoints never clears it. Either way, etcd would delete the keys of a lease that its client renews in time.
  */
 export async function clearLeaseCheckpoints(path: string): Promise<void> {
   await using file = await open(path, 'r+');
@@ -51,8 +55,8 @@ export async function clearLeaseCheckpoints(path: string): Promise<void> {
 }
 
 /**
- * Sets the remaining TTL of an encoded etcd lease to zero, in place. A stored lease has three varints: ID, TTL, and last the remaining TTL. Each byte keeps its
- * continuation bit, so the length stays.
+ * Sets the remaining TTL of an encoded etcd lease to zero, in place. A stored lease has three varints: ID, TTL, and
+ * last the remaining TTL. Each byte keeps its continuation bit, so the length stays.
  */
 function zeroRemainingTTL(lease: Buffer): void {
   const reader = new BinaryReader(lease);
@@ -63,7 +67,10 @@ function zeroRemainingTTL(lease: Buffer): void {
 /** The protobuf field number of the remaining TTL in a stored etcd lease. */
 const remainingTTLField = 3;
 
-/** Edits of an etcd database file, by bbolt bucket name. Each changes the page of its bucket in place, and moves nothing. */
+/**
+ * Edits of an etcd database file, by bbolt bucket name. Each changes the page of its bucket in place, and moves
+ * nothing.
+ */
 type BucketEdits = Readonly<Partial<Record<string, (page: Buffer) => unknown>>>;
 
 /** The in-place bbolt edits that clear all alarms and cancel a downgrade. */

@@ -41,7 +41,10 @@ export async function findSnapshotByName(manifestName: string, store: Store): Pr
 export const missingDataError = (name: string): AgentError =>
   new AgentError('SnapshotNotFound', `The store has no object ${name}.`);
 
-/** The error for a refused read. To credentials that cannot list, S3 and Google also refuse an object that does not exist, so it then says that too. */
+/**
+ * The error for a refused read. To credentials that cannot list, S3 and Google also refuse an object that does not
+ * exist, so it then says that too.
+ */
 export async function readRefusedError(
   what: 'manifest' | 'data',
   name: string,
@@ -58,7 +61,10 @@ export type DatabaseSummary = Pick<SnapshotManifest, 'storageVersion' | 'etcdVer
   readonly database: Pick<SnapshotManifest['database'], 'size'>;
 };
 
-/** Throws if the snapshot is too new, too large or has unwanted authentication. Called before the download if possible, which can take long. */
+/**
+ * Throws if the snapshot is too new, too large or has unwanted authentication. Called before the download if possible,
+ * which can take long.
+ */
 export function assertRestorable(
   manifest: DatabaseSummary,
   task: Pick<FetchTask, 'version' | 'quota' | 'acceptsAuth'>,

@@ -1,4 +1,5 @@
-// Makes the restored data the data of the member. Only the rename counts: before it, the member has no data, and a restore begins again.
+// Makes the restored data the data of the member. Only the rename counts: before it, the member has no data, and a
+// restore begins again.
 import { readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { restorePaths } from '../../etcd/restore.ts';
@@ -12,7 +13,10 @@ import type { AgentAnswer, FinishRestoreTask } from '../protocol/task.ts';
 import { clockRevision, firstRevision, moveRevisionJump } from './revision-jump.ts';
 import { clearBlockingState, clearLeaseCheckpoints } from './edit-database.ts';
 
-/** The last step of a restore: clears alarms, raises raft index and revision, and atomically renames the data into the member's data directory. */
+/**
+ * The last step of a restore: clears alarms, raises raft index and revision, and atomically renames the data into the
+ * member's data directory.
+ */
 export async function finishRestore(task: FinishRestoreTask, now: () => number = Date.now): Promise<AgentAnswer> {
   const before = await answerIfAlreadyRestored(task);
   if (before !== undefined) return before;

@@ -1,4 +1,5 @@
-// Which snapshot of a cluster a restore takes if nobody names one: the newest one that has its data, and was not taken of a corrupt cluster.
+// Which snapshot of a cluster a restore takes if nobody names one: the newest one that has its data, and was not taken
+// of a corrupt cluster.
 // Danger avoided: a restore brings older data, or none, and nobody notices.
 import { StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
@@ -16,7 +17,10 @@ interface UnreadableSnapshot {
   readonly size: number;
 }
 
-/** Finds the newest snapshot under a prefix that has its data and no CORRUPT alarm. Throws if an older one possibly has more data. */
+/**
+ * Finds the newest snapshot under a prefix that has its data and no CORRUPT alarm. Throws if an older one possibly has
+ * more data.
+ */
 export async function findNewestSnapshot(folder: string, store: Store): Promise<FoundSnapshot> {
   const objects = await store.list(folder).catch(catchStoreRefusal);
   if (objects instanceof StoreError) {
@@ -37,7 +41,10 @@ export async function findNewestSnapshot(folder: string, store: Store): Promise<
 /** How many manifests are read at once. Each read needs a connection. */
 const readConcurrency = 8;
 
-/** The good snapshots, and those that are possibly good, the newest first. A folder can have many thousands, so none is kept. */
+/**
+ * The good snapshots, and those that are possibly good, the newest first. A folder can have many thousands, so none is
+ * kept.
+ */
 async function* snapshotCandidates(
   sizes: ReadonlyMap<string, number>,
   store: Store,
@@ -65,7 +72,10 @@ async function* snapshotCandidates(
   }
 }
 
-/** The error for a restore that cannot read the manifest of the newest snapshot. A refusal of the store becomes StoreRefused. */
+/**
+ * The error for a restore that cannot read the manifest of the newest snapshot. A refusal of the store becomes
+ * StoreRefused.
+ */
 const unreadableSnapshotError = ({ manifestName, error }: UnreadableSnapshot): Error =>
   error instanceof StoreError && error.code === 'Refused'
     ? new AgentError(
@@ -75,8 +85,8 @@ const unreadableSnapshotError = ({ manifestName, error }: UnreadableSnapshot): E
     : error;
 
 /**
- * Throws SnapshotUnclear if an older snapshot possibly has more data: a lost cluster is often created again first, but empty. The status has room for 200
- * characters.
+ * Throws SnapshotUnclear if an older snapshot possibly has more data: a lost cluster is often created again first, but
+ * empty. The status has room for 200 characters.
  */
 async function assertNewestUnambiguous(
   newest: FoundSnapshot,
@@ -108,7 +118,8 @@ const isOutage = (read: FoundSnapshot | UnreadableSnapshot): boolean =>
 const clusterRevisionOf = ({ manifest: { cluster, revision } }: FoundSnapshot) => ({ clusterID: cluster.id, revision });
 
 /**
- * Whether the newest snapshot looks empty beside an unreadable one, of which only the size is known. Revision 1 is that of a cluster before its first write.
+ * Whether the newest snapshot looks empty beside an unreadable one, of which only the size is known. Revision 1 is that
+ * of a cluster before its first write.
  */
 const looksEmpty = ({ revision, object }: SnapshotManifest, { size }: UnreadableSnapshot): boolean =>
   revision === '1' || size > 10 * object.size;

@@ -1,4 +1,5 @@
-// Downloads a database that another tool has stored: a snapshot, or the file member/snap/db of a data directory. No manifest says what it is.
+// Downloads a database that another tool has stored: a snapshot, or the file member/snap/db of a data directory. No
+// manifest says what it is.
 // Danger avoided: a cluster starts with a part of a file, or etcd's tool panics where a sentence would help.
 import { open, stat, writeFile } from 'node:fs/promises';
 import { StoreError } from '../../errors.ts';
@@ -19,7 +20,10 @@ import { databaseSize, sha256OfFile, digestSize, appendSnapshotDigest } from '..
 import type { AgentAnswer, FetchTask } from '../protocol/task.ts';
 import { readObject } from '../snapshot/transfer.ts';
 
-/** Downloads and checks a database file that has no manifest, such as a snapshot from another tool, and prepares it for the restore. */
+/**
+ * Downloads and checks a database file that has no manifest, such as a snapshot from another tool, and prepares it for
+ * the restore.
+ */
 export async function fetchPlainFile(task: FetchTask, file: string, tools: FetchTools): Promise<AgentAnswer> {
   const name = objectNameOf(task, file);
   const path = restorePaths(task.folder).snapshot;
@@ -89,7 +93,10 @@ function decodeLayer(head: string, whole: ByteStream, tools: DecodeTools) {
   return decompressFile(head, whole) ?? decode?.(whole, tools);
 }
 
-/** How many nested encodings of a database file are decoded: archived, compressed and encrypted, and once more by a tool on the way. */
+/**
+ * How many nested encodings of a database file are decoded: archived, compressed and encrypted, and once more by a tool
+ * on the way.
+ */
 const maxEncodingLayers = 4;
 
 /** Decrypts, decompresses and unpacks a downloaded file, layer by layer. Throws unless a bbolt database remains. */
@@ -107,8 +114,8 @@ async function* decodeLayers(source: ByteStream, tools: DecodeTools, depth = 0):
 }
 
 /**
- * Throws if a downloaded database file is truncated or has a wrong digest. Pages have a multiple of 512 bytes, so 32 more are a digest. Etcd's tool detects it
- * the same way.
+ * Throws if a downloaded database file is truncated or has a wrong digest. Pages have a multiple of 512 bytes, so 32
+ * more are a digest. Etcd's tool detects it the same way.
  */
 async function verifyComplete(path: string): Promise<{ readonly size: number; readonly hasDigest: boolean }> {
   const { size: all } = await stat(path);

@@ -1,4 +1,5 @@
-// Gives restored data its first raft index. Etcd's tool starts each log at the beginning, and src/etcd/first-index.ts says why that is too low.
+// Gives restored data its first raft index. Etcd's tool starts each log at the beginning, and src/etcd/first-index.ts
+// says why that is too low.
 import { open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoredRaftIndex } from '../../etcd/first-index.ts';
@@ -11,10 +12,14 @@ import { listFolder } from '../formats/restored-volume.ts';
 import type { FinishRestoreTask } from '../protocol/task.ts';
 import { editBuckets, pageValue } from './edit-database.ts';
 
-/** The names of the files with raft indexes that an earlier container of the Pod leaves in the folder of the restore. */
+/**
+ * The names of the files with raft indexes that an earlier container of the Pod leaves in the folder of the restore.
+ */
 const indexFiles = { first: 'first-index', known: 'known-index' } as const;
 
-/** Saves the raft index that the restored data must start with. For members that start together: all need the same one. */
+/**
+ * Saves the raft index that the restored data must start with. For members that start together: all need the same one.
+ */
 export const saveFirstIndex = (folder: string, index: bigint): Promise<void> =>
   writeFile(join(folder, indexFiles.first), String(index));
 
@@ -22,7 +27,10 @@ export const saveFirstIndex = (folder: string, index: bigint): Promise<void> =>
 export const saveSnapshotIndex = async (folder: string): Promise<void> =>
   writeFile(join(folder, indexFiles.known), String(await readConsistentIndex(restorePaths(folder).snapshot)));
 
-/** Rewrites the raft index in the restored WAL, snap files and database. Runs after etcd's tool, while the download still exists. */
+/**
+ * Rewrites the raft index in the restored WAL, snap files and database. Runs after etcd's tool, while the download
+ * still exists.
+ */
 export async function raiseRaftIndex(task: FinishRestoreTask, nowMs: number): Promise<void> {
   const { folder } = task;
   const index =
@@ -65,7 +73,10 @@ async function readConsistentIndex(path: string): Promise<bigint> {
   return pageValue(page, consistentIndexKey)?.readBigUInt64BE() ?? 0n;
 }
 
-/** Re-encodes a .snap file with another index. The file has a checksum and a snapshot. That has data and metadata, and the metadata has the index. */
+/**
+ * Re-encodes a .snap file with another index. The file has a checksum and a snapshot. That has data and metadata, and
+ * the metadata has the index.
+ */
 function snapFileWithIndex(file: Uint8Array, index: bigint): Uint8Array {
   const snapshot = decodeNestedMessage(decodeProtoFields(file)[2]);
   const moved = encodeProtoFields({

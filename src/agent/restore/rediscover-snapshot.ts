@@ -1,5 +1,6 @@
 // Finds the data of an EtcdSnapshot that came back without its status.
-// Danger avoided: the EtcdSnapshot gets the data of another one with the same name. So the agent never chooses between two.
+// Danger avoided: the EtcdSnapshot gets the data of another one with the same name. So the agent never chooses between
+// two.
 import { StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
 import { formatShortList } from '../../values/sentence.ts';
@@ -41,8 +42,8 @@ async function findOnlyManifest(task: FindTask, store: Store): Promise<string> {
 }
 
 /**
- * Finds a snapshot's manifest with credentials that cannot list the store: returns the name given in the task. Throws if there is none, or if the snapshot
- * failed its restore test.
+ * Finds a snapshot's manifest with credentials that cannot list the store: returns the name given in the task. Throws
+ * if there is none, or if the snapshot failed its restore test.
  */
 async function findWithoutListing(task: FindTask, store: Store, refused: StoreError): Promise<string> {
   if (task.manifest === undefined) throw refused;
@@ -65,8 +66,8 @@ function searchPrefix({ destination, cluster, snapshot: { name, uid }, manifest 
 }
 
 /**
- * Lists the manifests with this cluster and snapshot name in the backup folders of all namespaces. Empty if this namespace's folder has earlier snapshots: the
- * data was here then, and a match elsewhere is of another cluster.
+ * Lists the manifests with this cluster and snapshot name in the backup folders of all namespaces. Empty if this
+ * namespace's folder has earlier snapshots: the data was here then, and a match elsewhere is of another cluster.
  */
 async function manifestsInOtherNamespaces(task: FindTask, store: Store): Promise<readonly string[]> {
   const { destination, cluster, snapshot, backTime } = task;

@@ -1,5 +1,7 @@
-// Refuses restored data without authentication, whatever its source is. It reads the very file that the member would start with.
-// Danger avoided: a member that starts on such data gives each certificate of a tenant all keys, at its own address, before it is ready.
+// Refuses restored data without authentication, whatever its source is. It reads the very file that the member would
+// start with.
+// Danger avoided: a member that starts on such data gives each certificate of a tenant all keys, at its own address,
+// before it is ready.
 import { open } from 'node:fs/promises';
 import { leafEntries } from '../formats/bbolt.ts';
 import { bucketFacts } from '../formats/bucket-facts.ts';

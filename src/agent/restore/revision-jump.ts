@@ -1,5 +1,7 @@
-// Lets restored data continue above the revisions of the replaced cluster, or at one that follows the clock. A fixed jump gives the same revisions each time that a backup is restored.
-// Danger avoided: a client has watched an earlier cluster, and silently waits for a revision that the next one has not reached.
+// Lets restored data continue above the revisions of the replaced cluster, or at one that follows the clock. A fixed
+// jump gives the same revisions each time that a backup is restored.
+// Danger avoided: a client has watched an earlier cluster, and silently waits for a revision that the next one has not
+// reached.
 import { open } from 'node:fs/promises';
 import { defaultRevisionJump } from '../../crd/helpers/recovery.ts';
 import {
@@ -18,14 +20,14 @@ import { editBuckets, pageValue, writePage } from './edit-database.ts';
 const clockRevisionEpochMs = Date.parse('2026-01-01T00:00:00Z');
 
 /**
- * How fast a restore's clock-derived revision grows: faster than any etcd writes. For 30 years, the revisions have at most 14 digits, which clients in Lua
- * print exactly.
+ * How fast a restore's clock-derived revision grows: faster than any etcd writes. For 30 years, the revisions have at
+ * most 14 digits, which clients in Lua print exactly.
  */
 const revisionsPerMs = 100;
 
 /**
- * The revision that restored data jumps to, derived from the current time. Undefined if it is not above that of the data: then this clock is wrong, or an
- * earlier one was. Pure.
+ * The revision that restored data jumps to, derived from the current time. Undefined if it is not above that of the
+ * data: then this clock is wrong, or an earlier one was. Pure.
  */
 export function clockRevision(ofData: bigint, nowMs: number): bigint | undefined {
   const revision = BigInt(Math.floor(nowMs - clockRevisionEpochMs) * revisionsPerMs);
@@ -33,8 +35,9 @@ export function clockRevision(ofData: bigint, nowMs: number): bigint | undefined
 }
 
 /**
- * The revision at which restored data continues. `bumped`: by the fixed jump. `replaced`: the highest that the operator has seen. The old members can
- * have gone on since, so a whole jump is added to it. The clock needs no such margin, because it is faster than they are. Pure.
+ * The revision at which restored data continues. `bumped`: by the fixed jump. `replaced`: the highest that the operator
+ * has seen. The old members can have gone on since, so a whole jump is added to it. The clock needs no such margin,
+ * because it is faster than they are. Pure.
  */
 export function firstRevision(bumped: bigint, ofClock: bigint | undefined, replaced = 0): bigint {
   if (ofClock !== undefined && ofClock > replaced) return ofClock;
@@ -43,8 +46,8 @@ export function firstRevision(bumped: bigint, ofClock: bigint | undefined, repla
 }
 
 /**
- * Rewrites a restored database file so that the revision bump of `--bump-revision --mark-compacted` ends where `choose` says. Changes both parts of the bump:
- * the empty last key, and the compaction at its revision.
+ * Rewrites a restored database file so that the revision bump of `--bump-revision --mark-compacted` ends where `choose`
+ * says. Changes both parts of the bump: the empty last key, and the compaction at its revision.
  */
 export async function moveRevisionJump(path: string, choose: (bumped: bigint) => bigint): Promise<void> {
   let jump: Buffer | undefined;
@@ -59,7 +62,10 @@ export async function moveRevisionJump(path: string, choose: (bumped: bigint) =>
     throw new Error('the restored data has no revision jump');
 }
 
-/** Changes the revision of the last key in an etcd database file, also in each bbolt branch page that has it. False if the last key is another one. */
+/**
+ * Changes the revision of the last key in an etcd database file, also in each bbolt branch page that has it. False if
+ * the last key is another one.
+ */
 async function renameLastKey(path: string, expected: Buffer, revision: bigint): Promise<boolean> {
   await using file = await open(path, 'r+');
   const meta = await readNewestMeta(file);

@@ -12,13 +12,17 @@ export interface StartupWait {
 }
 
 /**
- * How long an etcd in the same Pod can take to start, hash or defragment `size` bytes. Etcd reports no progress for these. Longer than for a member: its file
- * is not cached, no client waits, and a timeout begins the whole restore again.
+ * How long an etcd in the same Pod can take to start, hash or defragment `size` bytes. Etcd reports no progress for
+ * these. Longer than for a member: its file is not cached, no client waits, and a timeout begins the whole restore
+ * again.
  */
 export const localEtcdTimeoutMs = (patienceMs: number, size: number): number =>
   patienceMs + 10 * databaseReadAllowanceMs(size);
 
-/** Retries a call until etcd answers, or the startup timeout passes. `size`: bytes of its database, which extend the timeout. */
+/**
+ * Retries a call until etcd answers, or the startup timeout passes. `size`: bytes of its database, which extend the
+ * timeout.
+ */
 export async function retryUntilEtcdStarts<T>(
   ask: () => Promise<T>,
   { stopping, patienceMs }: StartupWait,

@@ -1,5 +1,5 @@
-// What earlier attempts of the same snapshot have left in the store. Each attempt has its own names, so nothing here is necessary for a snapshot,
-// and no error of the store stops one.
+// What earlier attempts of the same snapshot have left in the store. Each attempt has its own names, so nothing here is
+// necessary for a snapshot, and no error of the store stops one.
 // Danger avoided: a snapshot is deleted as rubbish because its manifest could not be read.
 import { StoreError } from '../../errors.ts';
 import type { Store, StoredObject } from '../../stores/store.ts';
@@ -11,7 +11,9 @@ import { removeObjects } from './remove-snapshot.ts';
 import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
 import { matchesSnapshotSettings } from '../protocol/snapshot-match.ts';
 
-/** What earlier attempts of a snapshot have left in the store: a complete snapshot, or data that could not be deleted. */
+/**
+ * What earlier attempts of a snapshot have left in the store: a complete snapshot, or data that could not be deleted.
+ */
 interface EarlierAttempts {
   /** The complete snapshot of an agent that was stopped after it had written the manifest. */
   readonly finished?: FoundSnapshot;
@@ -19,7 +21,9 @@ interface EarlierAttempts {
   readonly warning?: string;
 }
 
-/** Returns the complete snapshot of an earlier attempt if there is one. Otherwise deletes what those attempts have left. */
+/**
+ * Returns the complete snapshot of an earlier attempt if there is one. Otherwise deletes what those attempts have left.
+ */
 export async function reuseOrCleanEarlierAttempts(task: SnapshotTask, store: Store): Promise<EarlierAttempts> {
   const { own } = snapshotObjectNames(task);
   // A snapshot needs no right to list, and an outage of the store fails the upload.

@@ -11,8 +11,8 @@ import type { SnapshotManifest } from '../protocol/task.ts';
 const maxManifestReads = 200;
 
 /**
- * Finds the ID of an earlier etcd cluster with snapshots in the same folder, for a warning. Reads only the oldest manifest, unless that is of another cluster.
- * Only for a cluster that no restore has made skip revisions.
+ * Finds the ID of an earlier etcd cluster with snapshots in the same folder, for a warning. Reads only the oldest
+ * manifest, unless that is of another cluster. Only for a cluster that no restore has made skip revisions.
  */
 export async function findEarlierClusterID(
   { manifest, manifestName }: FoundSnapshot,

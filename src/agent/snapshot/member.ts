@@ -20,11 +20,17 @@ export interface ReadyMember {
 /** The etcd client and the connect timeout for checking a member before a snapshot. */
 export interface MemberTools {
   readonly etcd: MemberCalls;
-  /** How long the first call waits for a connection, in milliseconds. The proxy of a mesh can start later than the agent. */
+  /**
+   * How long the first call waits for a connection, in milliseconds. The proxy of a mesh can start later than the
+   * agent.
+   */
   readonly connectMs: number;
 }
 
-/** Throws unless the member can give a snapshot: a voter with a leader, no downgrade, and no CORRUPT alarm unless that is ignored. */
+/**
+ * Throws unless the member can give a snapshot: a voter with a leader, no downgrade, and no CORRUPT alarm unless that
+ * is ignored.
+ */
 export async function checkMemberReady(tools: MemberTools, task: SnapshotTask): Promise<ReadyMember> {
   const { member, cluster, ignoreAlarms } = task;
   const at = toEtcdEndpoint({ ...member, clusterID: cluster.id, memberID: member.id });
@@ -95,14 +101,14 @@ export async function hashBeforeSnapshot(etcd: MemberCalls, member: ReadyMember)
 }
 
 /**
- * Revision 0, which makes HashKV hash the current revision. Needed for an idle cluster that has compacted its last revision: asked for that by number, etcd
- * gives the hash from before the compaction, or refuses.
+ * Revision 0, which makes HashKV hash the current revision. Needed for an idle cluster that has compacted its last
+ * revision: asked for that by number, etcd gives the hash from before the compaction, or refuses.
  */
 export const latestRevision = 0n;
 
 /**
- * The HashKV to store in a snapshot's manifest, or a warning without one. Requests it again if necessary: it can verify the snapshot only if both have the same
- * compact revision.
+ * The HashKV to store in a snapshot's manifest, or a warning without one. Requests it again if necessary: it can verify
+ * the snapshot only if both have the same compact revision.
  */
 export async function hashMatchingSnapshot(
   etcd: MemberCalls,

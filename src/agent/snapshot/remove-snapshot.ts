@@ -23,8 +23,8 @@ export async function removeSnapshot({ manifest, mustExist }: DeletionTask, stor
 }
 
 /**
- * Deletes snapshot objects from the backup store, and resolves to the first refusal. Manifests go first, so half-deleted data never looks like a snapshot. Data
- * stays if its manifest cannot be deleted.
+ * Deletes snapshot objects from the backup store, and resolves to the first refusal. Manifests go first, so
+ * half-deleted data never looks like a snapshot. Data stays if its manifest cannot be deleted.
  */
 export async function removeObjects(store: Store, names: readonly string[]): Promise<StoreError | undefined> {
   const kept = new Map<string, StoreError>();

@@ -1,4 +1,5 @@
-// Streams the database of one member into a store. The manifest is written last, and only the manifest makes it a snapshot.
+// Streams the database of one member into a store. The manifest is written last, and only the manifest makes it a
+// snapshot.
 import { rfc3339 } from '../../values/time.ts';
 import type { VerifiedDatabase } from '../formats/check-stream.ts';
 import { reuseOrCleanEarlierAttempts } from './earlier-attempts.ts';
@@ -22,7 +23,10 @@ export interface SnapshotTools extends TransferTools, MemberTools {
   readonly now: () => number;
 }
 
-/** Takes a snapshot of an etcd member, uploads and verifies it, and writes its manifest. Reuses the complete one of an earlier attempt. */
+/**
+ * Takes a snapshot of an etcd member, uploads and verifies it, and writes its manifest. Reuses the complete one of an
+ * earlier attempt.
+ */
 export async function takeSnapshot(task: SnapshotTask, tools: SnapshotTools): Promise<AgentAnswer> {
   const { store, etcd, now } = tools;
   const names = snapshotObjectNames(task);

@@ -1,5 +1,5 @@
-// Streams the database from etcd into the store, and reads it back. Only etcd gets an idle timeout here: the store has its own retries and timeouts. During
-// those nobody reads the stream of etcd, and etcd waits.
+// Streams the database from etcd into the store, and reads it back. Only etcd gets an idle timeout here: the store has
+// its own retries and timeouts. During those nobody reads the stream of etcd, and etcd waits.
 import { createHash } from 'node:crypto';
 import { Readable, pipeline } from 'node:stream';
 import { constants, createZstdCompress } from 'node:zlib';
@@ -70,7 +70,9 @@ export async function uploadDatabase(
 /** The size up to which small chunks of a snapshot stream are joined. */
 const joinedChunkBytes = 256 * 1024;
 
-/** Joins small chunks into larger ones. Etcd sends 32 KiB at a time, and each chunk wakes the thread that compresses. */
+/**
+ * Joins small chunks into larger ones. Etcd sends 32 KiB at a time, and each chunk wakes the thread that compresses.
+ */
 export async function* joinChunks(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   // A new one each time: the thread still reads from the last ones.
   let joined = Buffer.allocUnsafeSlow(joinedChunkBytes);
@@ -101,7 +103,9 @@ export async function* compressAndEncrypt(
   }
 }
 
-/** The zstd settings for snapshots, with the fastest level: higher ones cost more time than they save in the transfer. */
+/**
+ * The zstd settings for snapshots, with the fastest level: higher ones cost more time than they save in the transfer.
+ */
 const zstdParams = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
 
 /** Compresses a stream with zstd. */

@@ -53,7 +53,10 @@ export type HttpResponse = Awaited<ReturnType<typeof fetchResponse>>;
 export const httpGet = (at: ClientAddress, path: string, identity: ClientIdentity | undefined): Promise<HttpResponse> =>
   fetchResponse({ at, port: at.port, path, identity }, httpTimeoutMs);
 
-/** Finds out with HTTP and TLS probes why no etcd answers at an address. The errors of gRPC do not tell the causes apart. */
+/**
+ * Finds out with HTTP and TLS probes why no etcd answers at an address. The errors of gRPC do not tell the causes
+ * apart.
+ */
 export async function diagnoseConnection(
   at: ClientAddress,
   identity: ClientIdentity | undefined,
@@ -85,7 +88,10 @@ export async function diagnoseConnection(
 const needsHTTPSError = ({ url }: ClientAddress): RetryableError =>
   new RetryableError('NeedsHTTPS', `${url} speaks TLS. Write https in ${endpointsField('urls')}.`);
 
-/** Explains a failed connection to the source by a TLS cause: name, trust, client certificate or scheme. Undefined for other causes. */
+/**
+ * Explains a failed connection to the source by a TLS cause: name, trust, client certificate or scheme. Undefined for
+ * other causes.
+ */
 async function diagnoseTLS(at: ClientAddress, code: string, text: string): Promise<RetryableError | undefined> {
   const { url, isSecure } = at;
   const urls = endpointsField('urls');

@@ -1,5 +1,6 @@
 // The fence of one attempt to switch, raised and ended in order through the feeder's connection to the source.
-// Danger avoided: a feeder that was cut off or frozen fences a source that its successor has opened, or opens one that its successor has fenced.
+// Danger avoided: a feeder that was cut off or frozen fences a source that its successor has opened, or opens one that
+// its successor has fenced.
 import { attemptAlarmID } from '../../etcd/fence-alarms.ts';
 import { endFence, FenceRefusedError, keepFence, raiseFence, type FenceTarget } from '../history/fence.ts';
 import type { FeederPorts } from './ports.ts';
@@ -40,7 +41,10 @@ export class AttemptFence {
     this.#expiresAt = Math.max(this.#expiresAt, this.#tools.clock.monotonic() + fenceOrderLifetimeMs - ageMs);
   }
 
-  /** Raises the fence, and resolves to the last revision of the source. Checks the expiry before each call, because the process can freeze between two. */
+  /**
+   * Raises the fence, and resolves to the last revision of the source. Checks the expiry before each call, because the
+   * process can freeze between two.
+   */
   raise(signal: AbortSignal): Promise<bigint> {
     return this.#runRaise((connection) => {
       const call = () => {
@@ -51,7 +55,10 @@ export class AttemptFence {
     }, signal);
   }
 
-  /** Raises the fence again if necessary, after the decision to take over, which never expires. Resolves to whether the source was open for writes. */
+  /**
+   * Raises the fence again if necessary, after the decision to take over, which never expires. Resolves to whether the
+   * source was open for writes.
+   */
   keep(signal: AbortSignal): Promise<boolean> {
     return this.#runRaise((connection) => keepFence(connection, this.#standbyID, this.#alarm), signal);
   }
@@ -92,7 +99,8 @@ export async function endAttemptFences(
       signal.throwIfAborted();
       await endFence(connection, copy, ...alarms);
     });
-  // The open connection comes first: a health check turns new ones away from a fenced source. If it fails, the error of the new one counts.
+  // The open connection comes first: a health check turns new ones away from a fenced source. If it fails, the error of
+  // the new one counts.
   await source.withConnection(end).catch(async () => {
     using connection = await source.connect({ ofAnyPast: true });
     await end(connection);

@@ -60,7 +60,9 @@ interface OpenComparison {
 /** The most data in use that is hashed again behind the fence, where the source accepts no writes. */
 const maxHashBytesWhileFenced = 16n << 20n;
 
-/** Compares a standby with its source, for as long as one watch lasts. Its methods throw a `HaltError` if they differ. */
+/**
+ * Compares a standby with its source, for as long as one watch lasts. Its methods throw a `HaltError` if they differ.
+ */
 export class StandbyComparer {
   compared: HashComparison | undefined;
   /** Present while voters of a large source differ from each other. */
@@ -271,8 +273,8 @@ const hashOfSource = (connection: SourceConnection, revision: bigint): ReturnTyp
     .catch(throwAsSourceError);
 
 /**
- * Identifies the process of a source's only member by its start time. A restore needs a new process, but can keep IDs and term. Undefined without metrics, and
- * with several members, where the metrics can be those of another one.
+ * Identifies the process of a source's only member by its start time. A restore needs a new process, but can keep IDs
+ * and term. Undefined without metrics, and with several members, where the metrics can be those of another one.
  */
 async function processStartOfOnlyMember(connection: SourceConnection): Promise<string | undefined> {
   const { members } = await connection.call().sendUnary(Cluster.method.memberList, {});

@@ -1,4 +1,5 @@
-// Defragments the members of a standby whose files are near their quota. No client uses them, so all of them work at once.
+// Defragments the members of a standby whose files are near their quota. No client uses them, so all of them work at
+// once.
 // Danger avoided: the members take over, and refuse the first write.
 import { exponentialDelayMs } from '../../values/backoff.ts';
 import { errorClause } from '../failure.ts';

@@ -71,7 +71,9 @@ function findFeederError(error: unknown): FeederError | undefined {
   return error instanceof Error && error.cause !== undefined ? findFeederError(error.cause) : undefined;
 }
 
-/** Converts whatever a call to the source etcd has thrown to a classified error of the feeder, the replication agent. */
+/**
+ * Converts whatever a call to the source etcd has thrown to a classified error of the feeder, the replication agent.
+ */
 export function toSourceError(error: unknown): FeederError {
   const found = findFeederError(error);
   if (found !== undefined) return found;
@@ -105,22 +107,32 @@ export function throwAsSourceError(error: unknown): never {
   throw toSourceError(error);
 }
 
-/** Converts whatever a call to a standby member has thrown to a classified error of the feeder, the replication agent. */
+/**
+ * Converts whatever a call to a standby member has thrown to a classified error of the feeder, the replication agent.
+ */
 export const toMemberError = (error: unknown, who = 'A member of the standby'): FeederError =>
   findFeederError(error) ?? new RetryableError('MembersUnreachable', `${errorClause(toEtcdError(who, error))}.`);
 
-/** Whether the source is another cluster, or went back in time. Such a halt ends by itself when the right source answers again. */
+/**
+ * Whether the source is another cluster, or went back in time. Such a halt ends by itself when the right source answers
+ * again.
+ */
 export const isWrongSourceHalt = (error: unknown): error is HaltError =>
   error instanceof HaltError && ['OtherCluster', 'LowerRevision', 'LowerTerm'].includes(error.why);
 
-/** The error that halts replication if the source has possibly gone back in time. It is reported in place of Compacted or Backlog. */
+/**
+ * The error that halts replication if the source has possibly gone back in time. It is reported in place of Compacted
+ * or Backlog.
+ */
 export const incomparableHistoryError = (): HaltError =>
   new HaltError(
     'OtherHistory',
     'The source has gone back in time, and has compacted the revisions that the standby has, or is far beyond them.',
   );
 
-/** The causes of a failed connection to the source that explain least, the least specific last: a member that is down. */
+/**
+ * The causes of a failed connection to the source that explain least, the least specific last: a member that is down.
+ */
 const leastSpecificCauses: readonly FeederError['why'][] = [
   'SourceHasNoLeader',
   'OtherCluster',

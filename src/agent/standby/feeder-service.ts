@@ -1,5 +1,7 @@
-// The feeder of a standby: what it is doing, and which orders it accepts. It remembers nothing over a restart, because the operator repeats its order.
-// Danger avoided: an order that arrives late fences the source after the switch was taken back, or drops a newer standby.
+// The feeder of a standby: what it is doing, and which orders it accepts. It remembers nothing over a restart, because
+// the operator repeats its order.
+// Danger avoided: an order that arrives late fences the source after the switch was taken back, or drops a newer
+// standby.
 // Why like this: docs/decisions/0036-the-feeder-obeys-orders.md
 import { randomUUID } from 'node:crypto';
 import { parseTimeMs } from '../../values/time.ts';
@@ -32,7 +34,10 @@ const orderAgeMs = ({ stateTime }: AddressedOrder, now: number): number =>
 /** A cutover command of the operator to the feeder: Fence, TakeOver or TakeBack. */
 type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
 
-/** The core of a standby's replication agent: executes the operator's orders, and reports the state of base snapshot, replication and cutover. */
+/**
+ * The core of a standby's replication agent: executes the operator's orders, and reports the state of base snapshot,
+ * replication and cutover.
+ */
 export class FeederService implements Disposable {
   readonly #runID = randomUUID();
   readonly #tools: SwitchTools;

@@ -1,4 +1,5 @@
-// Before 3.5.36, etcd does not check admin rights from the moment when the alarm CORRUPT is raised: any client can change users and roles.
+// Before 3.5.36, etcd does not check admin rights from the moment when the alarm CORRUPT is raised: any client can
+// change users and roles.
 // Danger avoided: a user grants itself the role root behind the fence, and has that role in the new cluster.
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
 import type { AuthEntry } from '../../etcd/auth.ts';
@@ -13,8 +14,9 @@ import { RetryableError } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, type AuthData } from './users.ts';
 
 /**
- * Whether all voters of the source run an etcd version that checks admin permissions during a CORRUPT alarm, which a write fence raises. Each member applies a
- * change by itself, so the oldest decides. One that does not answer counts as too old.
+ * Whether all voters of the source run an etcd version that checks admin permissions during a CORRUPT alarm, which a
+ * write fence raises. Each member applies a change by itself, so the oldest decides. One that does not answer counts as
+ * too old.
  */
 export async function checksRightsBehindFence(source: SourceClient, connection: SourceConnection): Promise<boolean> {
   const { version, storageVersion } = await connection.call().status();
@@ -35,8 +37,9 @@ export async function checksRightsBehindFence(source: SourceClient, connection: 
 }
 
 /**
- * Throws a `RetryableError` if the source's users or roles have possibly changed without a permission check, which older etcd skips during a CORRUPT alarm.
- * `wasFenced`: this feeder has raised that alarm as a write fence. That counts even if the alarm is gone, because the same client can have cleared it.
+ * Throws a `RetryableError` if the source's users or roles have possibly changed without a permission check, which
+ * older etcd skips during a CORRUPT alarm. `wasFenced`: this feeder has raised that alarm as a write fence. That counts
+ * even if the alarm is gone, because the same client can have cleared it.
  */
 export async function assertUserChangeAuthorized(
   source: SourceClient,

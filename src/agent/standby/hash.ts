@@ -22,8 +22,8 @@ export async function hashAtRevision(
       .sendUnary(Maintenance.method.hashKV, { revision: at })
       .catch(ignoreCompacted);
   if (header?.revision !== revision || (await keepsRevision(member.call(), revision - 1n))) return ask(revision);
-  // Asked for a compacted last revision by its number, etcd refuses, or answers with its hash from before the compaction. Only then is 0 used: a write
-  // in between wastes that hash.
+  // Asked for a compacted last revision by its number, etcd refuses, or answers with its hash from before the
+  // compaction. Only then is 0 used: a write in between wastes that hash.
   const last = await ask(0n);
   return last?.header?.revision === revision ? last : ask(revision);
 }

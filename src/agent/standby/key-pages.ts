@@ -40,7 +40,9 @@ export interface KeyPage {
   readonly encoded: Uint8Array;
 }
 
-/** A position in the keys of a standby member. Its pages cover all possible keys, and each can have another revision. */
+/**
+ * A position in the keys of a standby member. Its pages cover all possible keys, and each can have another revision.
+ */
 export class PageCursor {
   readonly #limits: PageLimits;
   #key: Buffer = zeroKey;

@@ -1,5 +1,6 @@
 // The members of a standby: the feeder leads them through their peer ports, and asks them through their client ports.
-// Danger avoided: an entry fails silently, for example a put whose lease is unknown, and all later revisions are off by one.
+// Danger avoided: an entry fails silently, for example a put whose lease is unknown, and all later revisions are off by
+// one.
 import { join } from 'node:path';
 import { MemberCall } from '../../etcd/call.ts';
 import { EtcdConnection } from '../../etcd/connection.ts';
@@ -55,8 +56,8 @@ const defragmentTimeoutMs = 120_000;
 const appliedBytesPerMs = 500;
 
 /**
- * The largest raft request to send to etcd before 3.5.5, with room for headers. Those versions write a WAL entry of 10 MiB, but then cannot restart from that
- * WAL.
+ * The largest raft request to send to etcd before 3.5.5, with room for headers. Those versions write a WAL entry of
+ * 10 MiB, but then cannot restart from that WAL.
  */
 const maxLegacyRequestBytes = 10 * 2 ** 20 - 1_024;
 
@@ -136,7 +137,10 @@ export class StandbyMembers implements Disposable {
     await this.apply([]);
   }
 
-  /** Resolves when all members have applied the requests, however long one is away. Throws unless all have this revision then. */
+  /**
+   * Resolves when all members have applied the requests, however long one is away. Throws unless all have this revision
+   * then.
+   */
   async apply(requests: readonly Uint8Array[], expected = this.revision): Promise<void> {
     const isLarge = requests.some(({ length }) => length > maxLegacyRequestBytes);
     if (isLarge && !this.versions.every((each) => isVersionAtLeast(each, '3.5.5')))
@@ -260,7 +264,8 @@ export class StandbyMembers implements Disposable {
     expected: bigint | undefined,
     applyMs: number,
   ): Promise<bigint | undefined> {
-    // A member answers no call while it commits much data, or hashes it. One that is down is also silent at its peer port, which `problem` reports.
+    // A member answers no call while it commits much data, or hashes it. One that is down is also silent at its peer
+    // port, which `problem` reports.
     const busyUntil = performance.now() + applyMs + readAllowanceMs(member);
     const ask = () => this.#callMember(member, (link) => link.call().status());
     for (let pauseMs = 1; ; await abortableSleep(pauseMs, this.#signal)) {

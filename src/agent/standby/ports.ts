@@ -1,4 +1,5 @@
-// The interfaces through which the feeder's order handling and cutover reach the source, the members and the clock. A simulation implements them in memory.
+// The interfaces through which the feeder's order handling and cutover reach the source, the members and the clock. A
+// simulation implements them in memory.
 import type { FenceTarget } from '../history/fence.ts';
 import type { SourcePosition, StandbyTarget } from '../protocol/feed-task.ts';
 import { processClock, type AgentClock, type Notifier } from '../waiting.ts';
@@ -25,7 +26,10 @@ export interface FeederPorts {
   readonly startSession: (standby: StandbyTarget, base: BaseSnapshotter | undefined) => SessionPort;
 }
 
-/** The interface through which a cutover reaches the source cluster, with connections that have only the calls of a write fence. */
+/**
+ * The interface through which a cutover reaches the source cluster, with connections that have only the calls of a
+ * write fence.
+ */
 interface SourcePort extends Pick<SourceClient, 'isInDoubt' | 'setExpectedPosition' | 'rememberAddresses'> {
   withConnection<T>(calls: (connection: FenceTarget) => Promise<T>): Promise<T>;
   connect(options: SourceConnectOptions): Promise<FenceTarget & Disposable>;

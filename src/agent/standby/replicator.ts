@@ -1,5 +1,5 @@
-// Replicates the changes of the source to the members, keeps their users and passwords up to date, and compares both sides. It ends with the first error that
-// the standby cannot go on from.
+// Replicates the changes of the source to the members, keeps their users and passwords up to date, and compares both
+// sides. It ends with the first error that the standby cannot go on from.
 import { Lease } from '../../etcd/gen/stream_pb.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { isNeededAtRevision, type HistoryEntry, type HistoryEntryContent } from '../history/entry.ts';
@@ -20,7 +20,8 @@ import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } 
 import { abortableSleep, Mutex, retryPauseMs } from '../waiting.ts';
 
 /**
- * How long changes are collected before they are sent to a standby, except in a cutover. Each batch costs each member a write to its disk, and several calls.
+ * How long changes are collected before they are sent to a standby, except in a cutover. Each batch costs each member a
+ * write to its disk, and several calls.
  */
 const batchDelayMs = 200;
 
@@ -38,7 +39,9 @@ const compareIntervalMs = 600_000;
 /** The pause before a comparison without a result is continued or repeated. */
 const compareRetryMs = 1_000;
 
-/** What replication starts with: the standby, its members, the watch on the source, and the members' leases and users. */
+/**
+ * What replication starts with: the standby, its members, the watch on the source, and the members' leases and users.
+ */
 export interface ReplicatorInputs extends ComparerInputs {
   readonly reading: SourceWatch;
   /** The leases and users of the members, at the beginning. */
@@ -63,7 +66,10 @@ export class Replicator {
   #users: AuthData;
   /** What `#users` was last found equal to. */
   #syncedUsers: AuthData | undefined;
-  /** Until it is aborted, a switch runs. `isSealed`: the standby has all, and an entry that is still on its way is older than that. */
+  /**
+   * Until it is aborted, a switch runs. `isSealed`: the standby has all, and an entry that is still on its way is older
+   * than that.
+   */
   #switch: { readonly signal: AbortSignal; isSealed: boolean } | undefined;
 
   constructor(inputs: ReplicatorInputs, tools: FeederContext) {
@@ -168,7 +174,10 @@ export class Replicator {
     await this.#ttls.assertEqual('BeforeFence');
   }
 
-  /** For a source that accepts no writes. Resolves when the standby has this revision, and exactly the leases of the source. */
+  /**
+   * For a source that accepts no writes. Resolves when the standby has this revision, and exactly the leases of the
+   * source.
+   */
   async syncToFinalRevision(revision: bigint, signal: AbortSignal): Promise<void> {
     const { source } = this.#tools;
     const running = this.#switch;
@@ -197,7 +206,8 @@ export class Replicator {
   }
 
   /**
-   * Gives the members the users, roles and passwords of the source. Only `Routine` can miss a recent change. Behind the fence, that change would be refused.
+   * Gives the members the users, roles and passwords of the source. Only `Routine` can miss a recent change. Behind the
+   * fence, that change would be refused.
    */
   syncUsers(occasion: 'Routine' | 'BeforeFence' | 'BehindFence'): Promise<void> {
     const { users } = this.#tools;
@@ -263,7 +273,10 @@ export class Replicator {
     }
   }
 
-  /** Applies one batch. A mass delete, which is always its last entry, becomes a range delete if no other key lies in its range. */
+  /**
+   * Applies one batch. A mass delete, which is always its last entry, becomes a range delete if no other key lies in
+   * its range.
+   */
   async #applyEntries(entries: readonly HistoryEntry[]): Promise<void> {
     const { members } = this.#inputs;
     const requests = entries.flatMap((entry) => this.#requestsFor(entry));
@@ -349,7 +362,10 @@ export class Replicator {
   }
 }
 
-/** Reads the TTL of a lease from the source etcd, and returns the change entry that grants it on the standby. None if the lease has ended meanwhile. */
+/**
+ * Reads the TTL of a lease from the source etcd, and returns the change entry that grants it on the standby. None if
+ * the lease has ended meanwhile.
+ */
 async function grantOf(connection: SourceConnection, lease: bigint): Promise<readonly HistoryEntryContent[]> {
   const { grantedTTL: ttl } = await connection.call().sendUnary(Lease.method.leaseTimeToLive, { ID: lease });
   return ttl > 0n ? [{ kind: 'Grant', lease, ttl }] : [];

@@ -32,7 +32,10 @@ export interface FeederServerOptions {
   readonly stopping: AbortSignal;
 }
 
-/** Runs the replication agent of a standby until its Pod stops: serves its state, orders and base snapshot, and logs changes. */
+/**
+ * Runs the replication agent of a standby until its Pod stops: serves its state, orders and base snapshot, and logs
+ * changes.
+ */
 export async function runFeeder(task: FeedTask, { root, say, stopping }: FeederServerOptions): Promise<AgentAnswer> {
   const folder = join(root, feederFolders.work);
   await mkdir(folder, { recursive: true });
@@ -65,7 +68,10 @@ export async function runFeeder(task: FeedTask, { root, say, stopping }: FeederS
   return { ok: true };
 }
 
-/** Reads the feeder's TLS pre-shared key from its mounted Secret, anew each time: the operator makes a deleted Secret again, with another key. */
+/**
+ * Reads the feeder's TLS pre-shared key from its mounted Secret, anew each time: the operator makes a deleted Secret
+ * again, with another key.
+ */
 function readPreSharedKey(root: string): string {
   try {
     return readFileSync(join(root, feederFolders.key, feederKeyFile), 'utf8');
@@ -75,7 +81,10 @@ function readPreSharedKey(root: string): string {
   }
 }
 
-/** Serializes those fields of the replication agent's state whose change causes a log line, for comparison with the previous state. */
+/**
+ * Serializes those fields of the replication agent's state whose change causes a log line, for comparison with the
+ * previous state.
+ */
 const logChangeKey = ({ base, copy, halt, trouble, switch: running }: FeederState): string =>
   JSON.stringify([base && 'id' in base, copy?.base, copy?.compared, copy?.hasUsers, halt, trouble, running]);
 

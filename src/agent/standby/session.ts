@@ -1,4 +1,5 @@
-// The lifecycle of one standby in this feeder: it leads the members, and replicates from the revision that they have. The members are the only state.
+// The lifecycle of one standby in this feeder: it leads the members, and replicates from the revision that they have.
+// The members are the only state.
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { LeadershipError } from '../replay/lead-error.ts';
@@ -17,8 +18,8 @@ import { abortableSleep, retryPauseMs } from '../waiting.ts';
 const retryDelayMs = 1_000;
 
 /**
- * The delay before replication is retried after it has halted because the source's data differs from the standby's (`OtherHistory`). It is long, because each
- * attempt reads all data on both sides.
+ * The delay before replication is retried after it has halted because the source's data differs from the standby's
+ * (`OtherHistory`). It is long, because each attempt reads all data on both sides.
  */
 const otherHistoryRetryMs = (tookMs: number): number => 10 * Math.min(tookMs, 30_000);
 
@@ -149,7 +150,10 @@ export class StandbySession implements Disposable {
     await feeding.run(signal);
   }
 
-  /** Reads the leases and users of the members, with retries. A brief failure must not cost the watch: the source has possibly compacted what the spool has. */
+  /**
+   * Reads the leases and users of the members, with retries. A brief failure must not cost the watch: the source has
+   * possibly compacted what the spool has.
+   */
   async #readLeasesAndAuth(
     members: StandbyMembers,
     known: StoredLeasesAndAuth | undefined,

@@ -1,4 +1,5 @@
-// A snapshot of a member, of the source or of the standby, as a file of the feeder. Only a snapshot has the hashes of passwords.
+// A snapshot of a member, of the source or of the standby, as a file of the feeder. Only a snapshot has the hashes of
+// passwords.
 import { randomUUID } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -39,7 +40,10 @@ export interface SnapshotFileOptions {
 /** How long a snapshot stream can send nothing before it is aborted. */
 const idleTimeoutMs = 30_000;
 
-/** Streams a member's snapshot into a file, which is deleted on disposal. Call it right after another call, which has logged in. */
+/**
+ * Streams a member's snapshot into a file, which is deleted on disposal. Call it right after another call, which has
+ * logged in.
+ */
 export async function saveSnapshotFile(
   from: SnapshotProvider,
   { folder, revision, signal, began }: SnapshotFileOptions,

@@ -1,5 +1,7 @@
-// The source of a standby, by the URLs in the spec. Each connection leads to a voter that has a leader, and that continues what was seen before.
-// Danger avoided: the standby follows another cluster, or one that went back in time, and loses data that only the standby has.
+// The source of a standby, by the URLs in the spec. Each connection leads to a voter that has a leader, and that
+// continues what was seen before.
+// Danger avoided: the standby follows another cluster, or one that went back in time, and loses data that only the
+// standby has.
 import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdError } from '../../errors.ts';
 import { fromHex, toHex } from '../../etcd/endpoint.ts';
@@ -25,7 +27,10 @@ import {
 /** The delay before the next address is tried, in parallel to the earlier ones. A lost node answers nothing. */
 const connectStaggerMs = 200;
 
-/** How long an address is still tried after its last answer. A Service drops members that are not ready, as those behind a fence are. */
+/**
+ * How long an address is still tried after its last answer. A Service drops members that are not ready, as those behind
+ * a fence are.
+ */
 const addressRetentionMs = 600_000;
 
 /** How many connections are opened in search of the leader. A load balancer chooses a member for each one. */
@@ -57,7 +62,10 @@ interface ResolvedAddresses {
 
 /** Connects to the source of a standby, and checks that it is the same cluster and has not gone back in time. */
 export class SourceClient {
-  /** The source has had less than before, or other data. Until it is found equal again, a new base could replace the last good data. */
+  /**
+   * The source has had less than before, or other data. Until it is found equal again, a new base could replace the
+   * last good data.
+   */
   isInDoubt = false;
   /** The last leader that `checkPosition` has seen. It stays during an election. */
   leaderID = 0n;
@@ -71,7 +79,10 @@ export class SourceClient {
   #origin: SourcePosition | undefined;
   /** The connection for `withConnection`. Undefined after a failure. */
   #sharedConnection: Promise<SourceConnection> | undefined;
-  /** The last connection of `withConnection`. It stays open until another one works: behind the fence, a health check can turn new connections away. */
+  /**
+   * The last connection of `withConnection`. It stays open until another one works: behind the fence, a health check
+   * can turn new connections away.
+   */
   #lastConnection: SourceConnection | undefined;
 
   /** `root`: has the mounted folders. */
@@ -196,8 +207,8 @@ export class SourceClient {
   }
 
   /**
-   * Finds out which cluster answers at each known address. Sends no password. Also asks over the shared connection. `ofMembers`: the client URLs of the
-   * members.
+   * Finds out which cluster answers at each known address. Sends no password. Also asks over the shared connection.
+   * `ofMembers`: the client URLs of the members.
    */
   async survey(ofMembers: readonly string[]): Promise<EndpointSurvey> {
     const meant = this.#origin?.clusterID;

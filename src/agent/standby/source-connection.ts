@@ -1,5 +1,7 @@
-// One connection to whoever answers at an address. It learns the cluster ID before it sends a password or a token, and ends with its socket.
-// Danger avoided: the Service of the source leads to the standby after a takeover, and the feeder raises the alarm there.
+// One connection to whoever answers at an address. It learns the cluster ID before it sends a password or a token, and
+// ends with its socket.
+// Danger avoided: the Service of the source leads to the standby after a takeover, and the feeder raises the alarm
+// there.
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
@@ -90,7 +92,10 @@ export class SourceConnection extends MemberConnection {
     return httpGet(this.address, path, this.identity);
   }
 
-  /** False for a client port that speaks only gRPC, as with `--listen-client-http-urls`. Throws if the source does not answer. */
+  /**
+   * False for a client port that speaks only gRPC, as with `--listen-client-http-urls`. Throws if the source does not
+   * answer.
+   */
   async servesHTTP(): Promise<boolean> {
     try {
       await this.get('/version');
@@ -103,9 +108,13 @@ export class SourceConnection extends MemberConnection {
     }
   }
 
-  /** A number in the metrics, by its name. Behind a Service, they can be those of another member. Undefined where there are none. */
+  /**
+   * A number in the metrics, by its name. Behind a Service, they can be those of another member. Undefined where there
+   * are none.
+   */
   async metrics(): Promise<(name: string) => number | undefined> {
-    // A source does not have to serve them. The state then says that the quota is unchecked, and users are read from snapshots.
+    // A source does not have to serve them. The state then says that the quota is unchecked, and users are read from
+    // snapshots.
     const page = await this.get('/metrics').catch(() => undefined);
     return metricLookup(page?.text ?? '');
   }
@@ -114,7 +123,10 @@ export class SourceConnection extends MemberConnection {
 /** The timeout for logging in at a member of a standby's source cluster. */
 export const loginTimeoutMs = 5_000;
 
-/** Gets the cluster and member ID by opening a watch. Only that answer, accepted or not, has a header also without a user and without a leader. */
+/**
+ * Gets the cluster and member ID by opening a watch. Only that answer, accepted or not, has a header also without a
+ * user and without a leader.
+ */
 async function readResponseHeader({ client }: EtcdConnection): Promise<ResponseHeader> {
   const stream = client.makeBidiStreamRequest(
     `/${Watch.typeName}/${Watch.method.watch.name}`,

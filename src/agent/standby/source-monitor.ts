@@ -1,4 +1,5 @@
-// Polls the source all the time, for the state: what it has, who answers for it, and what stands in the way of a switch.
+// Polls the source all the time, for the state: what it has, who answers for it, and what stands in the way of a
+// switch.
 import { toHex } from '../../etcd/endpoint.ts';
 import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { fenceRolePrefix } from '../../etcd/auth.ts';
@@ -19,8 +20,8 @@ import { abortableSleep } from '../waiting.ts';
 import { isTooLargeToHash } from '../../etcd/read-allowance.ts';
 
 /**
- * How often the feeder runs each of its checks of the source cluster. Each survey opens a connection to each address, and each comparison makes each member
- * read all its keys.
+ * How often the feeder runs each of its checks of the source cluster. Each survey opens a connection to each address,
+ * and each comparison makes each member read all its keys.
  */
 const sourceCheckIntervalsMs = {
   look: 1_000,

@@ -1,4 +1,5 @@
-// The feeder's credentials for the source, from the mounted Secrets. Read for each connection, so a corrected Secret needs no new Pod.
+// The feeder's credentials for the source, from the mounted Secrets. Read for each connection, so a corrected Secret
+// needs no new Pod.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { secureContextOf, type ClientIdentity, type EtcdCredentials } from '../../etcd/credentials.ts';
@@ -26,7 +27,10 @@ const passwordMissingError = (why: string): RetryableError =>
 const tlsSecretError = (why: string): RetryableError =>
   new RetryableError('TLSSecretUnusable', `The Secret in ${endpointsField('tlsSecret')} ${why}.`);
 
-/** Reads and validates the TLS files for the source. `root` has the mounted folders. An empty text stands for public CAs, or for no certificate. */
+/**
+ * Reads and validates the TLS files for the source. `root` has the mounted folders. An empty text stands for public
+ * CAs, or for no certificate.
+ */
 export async function readSourceIdentity({ hasTLS }: FeedTask['source'], root: string): Promise<ClientIdentity> {
   const paths = identityPaths(join(root, feederFolders.sourceTLS));
   const read = async (path: string) => String(await readFileOrEmpty(path, tlsSecretError));

@@ -1,5 +1,7 @@
-// The users and roles of the source. A snapshot is the only way to their passwords, so the feeder takes one only after a change.
-// Danger avoided: a password that was changed while the standby followed does not work after the takeover, and the old one does.
+// The users and roles of the source. A snapshot is the only way to their passwords, so the feeder takes one only after
+// a change.
+// Danger avoided: a password that was changed while the standby followed does not work after the takeover, and the old
+// one does.
 import { probeAuthByLogin, readAuthStatus } from '../../etcd/auth-calls.ts';
 import { Auth } from '../../etcd/gen/rpc_pb.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
@@ -25,7 +27,10 @@ export interface AuthFingerprint {
 /** Whether only a snapshot shows a change of the source's users and roles. */
 export const hidesChanges = ({ hasAny, revision }: AuthFingerprint): boolean => hasAny && revision === undefined;
 
-/** How long the summary of an etcd 3.4 source's authentication state is cached. Each check of whether authentication is on makes that etcd log a warning. */
+/**
+ * How long the summary of an etcd 3.4 source's authentication state is cached. Each check of whether authentication is
+ * on makes that etcd log a warning.
+ */
 const legacyFingerprintCacheMs = 5_000;
 
 /** How often the source's users and roles are read again where no auth revision shows a change. */
@@ -66,7 +71,10 @@ export class SourceUsers {
     return users;
   }
 
-  /** The current fingerprint. Each request about users is an entry in the raft log, so a source that nobody changes gets none, unless `isLast`. */
+  /**
+   * The current fingerprint. Each request about users is an entry in the raft log, so a source that nobody changes gets
+   * none, unless `isLast`.
+   */
   async fingerprint(connection: SourceConnection, isLast = false): Promise<AuthFingerprint> {
     const { raftIndex } = await connection.call().status();
     const before =
@@ -78,7 +86,10 @@ export class SourceUsers {
     return mark;
   }
 
-  /** The cached users, or undefined if they have changed since the last snapshot. `isLast`: a change that goes unnoticed now is lost. */
+  /**
+   * The cached users, or undefined if they have changed since the last snapshot. `isLast`: a change that goes unnoticed
+   * now is lost.
+   */
   async cachedIfCurrent(isLast: boolean): Promise<AuthData | undefined> {
     const mark = await this.#source.withConnection((connection) => this.fingerprint(connection, isLast));
     if (!mark.hasAny) return noUsers;
@@ -90,7 +101,10 @@ export class SourceUsers {
     return isSame && mark.isOn === isAuthEnabledIn(leasesAndAuth) ? users : undefined;
   }
 
-  /** Reads the users from a new snapshot. `isLast`: behind the fence, where a health check can turn new connections away. */
+  /**
+   * Reads the users from a new snapshot. `isLast`: behind the fence, where a health check can turn new connections
+   * away.
+   */
   async readFromSnapshot(isLast: boolean): Promise<AuthData> {
     const readAt = async (connection: SourceConnection) => {
       await using file = await saveSnapshotFile(connection, {
@@ -110,13 +124,16 @@ export class SourceUsers {
 }
 
 /**
- * The auth revision to expect at the source: that of the snapshot, plus one for each marker role that a write fence has added since. So a fence alone causes no
- * new snapshot, which would prolong the write outage.
+ * The auth revision to expect at the source: that of the snapshot, plus one for each marker role that a write fence has
+ * added since. So a fence alone causes no new snapshot, which would prolong the write outage.
  */
 const authRevisionWithFences = ({ auth, authRevision }: StoredLeasesAndAuth, fences: readonly string[]): bigint =>
   authRevision + BigInt(fences.filter((role) => !auth.some((each) => 'role' in each && each.role === role)).length);
 
-/** Reads a summary of the source's authentication state. Lists users and roles only if the auth revision is new or unknown. */
+/**
+ * Reads a summary of the source's authentication state. Lists users and roles only if the auth revision is new or
+ * unknown.
+ */
 async function readFingerprint(
   connection: SourceConnection,
   before: AuthFingerprint | undefined,
@@ -135,7 +152,10 @@ async function readFingerprint(
   return { ...found, fences: roles.filter(isFenceRole), hasAny: users.length > 0 || !roles.every(isFenceRole) };
 }
 
-/** The auth state of etcd 3.4, which has the auth revision only in its metrics. Behind a Service, those can be of a member that lags. */
+/**
+ * The auth state of etcd 3.4, which has the auth revision only in its metrics. Behind a Service, those can be of a
+ * member that lags.
+ */
 async function readLegacyAuthState(connection: SourceConnection): Promise<Pick<AuthFingerprint, 'isOn' | 'revision'>> {
   const isOn = await probeAuthByLogin(connection.call());
   await connection.call().linearizableRead();

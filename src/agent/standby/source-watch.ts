@@ -8,7 +8,10 @@ import { Spool } from './spool.ts';
 import type { FeederContext } from './tools.ts';
 import { diskFullError, HaltError, toSourceError, type FeederError } from './errors.ts';
 
-/** The poll and hash intervals for watching a standby's source cluster. Hashing is off, because the replication agent compares hashes by itself. */
+/**
+ * The poll and hash intervals for watching a standby's source cluster. Hashing is off, because the replication agent
+ * compares hashes by itself.
+ */
 const streamIntervals = { lookMs: 1_000, firstHashMs: Infinity, hashMs: Infinity };
 
 /** Watches the source cluster of a standby, and queues its changes in a spool for replication. */

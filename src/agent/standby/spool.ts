@@ -1,4 +1,5 @@
-// A queue of the source's changes that the standby does not have yet. While the members are restored or away, it spills to the disk.
+// A queue of the source's changes that the standby does not have yet. While the members are restored or away, it spills
+// to the disk.
 import { appendFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomUUID } from 'node:crypto';
@@ -32,7 +33,9 @@ interface QueuedBatch {
   bytes: number;
 }
 
-/** The queue of the source's changes that a standby does not have yet. Keeps batches in memory, and spills to the disk. */
+/**
+ * The queue of the source's changes that a standby does not have yet. Keeps batches in memory, and spills to the disk.
+ */
 export class Spool implements Disposable {
   readonly #folder: string;
   readonly #limits: SpoolLimits;
@@ -98,7 +101,9 @@ export class Spool implements Disposable {
     return batch;
   }
 
-  /** Moves batches to the disk while the memory is over its limit. The newest go, because the oldest are needed first. */
+  /**
+   * Moves batches to the disk while the memory is over its limit. The newest go, because the oldest are needed first.
+   */
   #spill(): void {
     const limits = this.#limits;
     const bytes = this.#bytes;

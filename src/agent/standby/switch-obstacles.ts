@@ -1,5 +1,5 @@
-// What only the feeder can see of the obstacles to a switch: data that no standby gets, members of the source that differ, and what the clients of the source
-// would meet at the members of the standby.
+// What only the feeder can see of the obstacles to a switch: data that no standby gets, members of the source that
+// differ, and what the clients of the source would meet at the members of the standby.
 // Danger avoided: the switch succeeds, and clients cannot connect or miss keys. There is no way back then.
 import type { X509Certificate } from 'node:crypto';
 import { get } from 'node:https';
@@ -19,13 +19,19 @@ export interface ObstacleCheckInputs {
   readonly identity: ClientIdentity | undefined;
   /** The client URLs of the standby. */
   readonly members: readonly string[];
-  /** All DNS names of the Services whose clients move. Without any, each client gets a new address, and new certificates with it. */
+  /**
+   * All DNS names of the Services whose clients move. Without any, each client gets a new address, and new certificates
+   * with it.
+   */
   readonly clientNames: readonly string[];
   /** At the client port of the source. Undefined where the v2 API cannot be asked. */
   readonly get: ((path: string) => Promise<{ readonly status: number; readonly text: string }>) | undefined;
 }
 
-/** Checks for v2 keys and for certificates that clients would refuse. Throws if the source, or each member of the standby, does not answer. */
+/**
+ * Checks for v2 keys and for certificates that clients would refuse. Throws if the source, or each member of the
+ * standby, does not answer.
+ */
 export const findSwitchObstacles = async (inputs: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> =>
   (await Promise.all([checkV2Keys(inputs), checkCertificates(inputs)])).flat();
 
@@ -40,7 +46,10 @@ async function checkV2Keys(inputs: ObstacleCheckInputs): Promise<readonly Switch
   return [{ cause: 'HasV2Keys', message }];
 }
 
-/** Reports where clients of the source would fail TLS at the standby: an untrusted CA, a refused certificate, or a missing name. */
+/**
+ * Reports where clients of the source would fail TLS at the standby: an untrusted CA, a refused certificate, or a
+ * missing name.
+ */
 async function checkCertificates({
   urls,
   identity,
@@ -66,12 +75,15 @@ async function checkCertificates({
   ];
 }
 
-/** The most names to report that the source's certificates have and the standby's lack. Bounds the size of the feeder's state. */
+/**
+ * The most names to report that the source's certificates have and the standby's lack. Bounds the size of the feeder's
+ * state.
+ */
 const maxMissingNames = 64;
 
 /**
- * The subject alternative names of the source's certificates that a standby member's certificate lacks. Leaves out loopback names, and `clientNames`, which
- * block a cutover and are checked separately.
+ * The subject alternative names of the source's certificates that a standby member's certificate lacks. Leaves out
+ * loopback names, and `clientNames`, which block a cutover and are checked separately.
  */
 export async function findMissingNames({
   urls,
@@ -132,8 +144,8 @@ interface TLSProbeResult {
 type ProbeDepth = 'Handshake' | 'Answer';
 
 /**
- * Probes TLS at all these etcd client URLs, and returns the results of those that answer: one member that is down must not block a cutover. Throws if none
- * answers.
+ * Probes TLS at all these etcd client URLs, and returns the results of those that answer: one member that is down must
+ * not block a cutover. Throws if none answers.
  */
 async function probeTLSAtAll(
   urls: readonly string[],
@@ -147,8 +159,9 @@ async function probeTLSAtAll(
 }
 
 /**
- * Probes whether an etcd client port has a trusted certificate, and accepts the client's. Goes on with an untrusted server, to learn all at once, and sends no
- * secret. Sends a request, because in TLS 1.3 a refusal comes only after one.
+ * Probes whether an etcd client port has a trusted certificate, and accepts the client's. Goes on with an untrusted
+ * server, to learn all at once, and sends no secret. Sends a request, because in TLS 1.3 a refusal comes only after
+ * one.
  */
 function probeTLS(url: string, identity: ClientIdentity, needed: ProbeDepth): Promise<TLSProbeResult> {
   const secured = {
@@ -178,8 +191,9 @@ function probeTLS(url: string, identity: ClientIdentity, needed: ProbeDepth): Pr
 }
 
 /**
- * Compares the hashes of the source's members. `connections`: one connection to each that answers. A standby has the data of one member, so it must matter to nobody
- * which one. Each member reads all its keys for this. Undefined if a compaction came in between.
+ * Compares the hashes of the source's members. `connections`: one connection to each that answers. A standby has the
+ * data of one member, so it must matter to nobody which one. Each member reads all its keys for this. Undefined if a
+ * compaction came in between.
  */
 export async function compareSourceMembers(
   connections: readonly MemberConnection[],

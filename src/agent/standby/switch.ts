@@ -1,5 +1,6 @@
-// One switch (cutover), as the feeder does it. The feeder begins nothing by itself: it promotes only after TakeOver, and ends the fence only after TakeBack.
-// Each step finds out what an earlier feeder has done of it, so an order can be repeated at any time.
+// One switch (cutover), as the feeder does it. The feeder begins nothing by itself: it promotes only after TakeOver,
+// and ends the fence only after TakeBack. Each step finds out what an earlier feeder has done of it, so an order can be
+// repeated at any time.
 // Danger avoided: the source accepts a write that the standby does not get.
 import { errorClause } from '../failure.ts';
 import { AttemptFence, FenceOrderExpiredError, type FenceTools } from './attempt-fence.ts';
@@ -184,7 +185,10 @@ export class SwitchAttempt {
     await members.completeTakeover();
   }
 
-  /** Fences again and replicates any last writes. The order can come long after the comparison, and somebody can have ended the alarm in between. */
+  /**
+   * Fences again and replicates any last writes. The order can come long after the comparison, and somebody can have
+   * ended the alarm in between.
+   */
   async #replicateLastWrites(session: SessionPort, signal: AbortSignal): Promise<void> {
     const { notifier, clock } = this.#tools;
     const late = AbortSignal.any([signal, clock.timeout(sourceTimeoutMs)]);
@@ -203,12 +207,16 @@ export class SwitchAttempt {
       );
     }
     // A fence does not stop changes of users.
-    // Users were equal at the comparison. No cluster accepts writes meanwhile, so a failure here does not hold the takeover back.
+    // Users were equal at the comparison. No cluster accepts writes meanwhile, so a failure here does not hold the
+    // takeover back.
     if (session.replicator?.hasBegun === true)
       await raceWithAbort(late, session.replicator.syncUsers('BehindFence')).catch(() => undefined);
   }
 
-  /** Raises the fence again if necessary, and reads the source's last revision. Undefined if the source does not answer until `late`. */
+  /**
+   * Raises the fence again if necessary, and reads the source's last revision. Undefined if the source does not answer
+   * until `late`.
+   */
   async #refenceAndReadRevision(late: AbortSignal, signal: AbortSignal) {
     const ask = async () => ({
       wasOpen: await this.#keepFence(signal),
@@ -228,7 +236,10 @@ export class SwitchAttempt {
     return wasOpen;
   }
 
-  /** Keeps the fence up after the takeover, for as long as the source answers. Its operator or a person can end the alarm. */
+  /**
+   * Keeps the fence up after the takeover, for as long as the source answers. Its operator or a person can end the
+   * alarm.
+   */
   async #guardFence(): Promise<void> {
     const { stopping, clock } = this.#tools;
     for (; !stopping.aborted; await clock.sleep(fenceGuardIntervalMs, stopping)) {
@@ -261,7 +272,9 @@ class NotFollowingError extends Error {}
 const notFollowingError = ({ problem }: SessionPort): Error =>
   new NotFollowingError(problem?.message ?? 'The standby does not follow.');
 
-/** Runs a cutover step, and aborts it and rejects with `NotFollowingError` if replication to the standby ends meanwhile. */
+/**
+ * Runs a cutover step, and aborts it and rejects with `NotFollowingError` if replication to the standby ends meanwhile.
+ */
 async function whileReplicating(
   session: SessionPort,
   replicator: ReplicatorPort,

@@ -27,7 +27,8 @@ export const changedPasswords = (have: AuthData, wanted: AuthData): readonly (re
 export function userChangeRequests(have: AuthData, wanted: AuthData): readonly Uint8Array[] {
   const before = authEntriesOf(have);
   const after = authEntriesOf(wanted);
-  // No call gives a user without a password one. So it goes with all its roles, and root only while authentication is off.
+  // No call gives a user without a password one. So it goes with all its roles, and root only while authentication is
+  // off.
   const replaced = new Set(
     before.flatMap((entry) =>
       entry.kind === 'User' && !after.some((each) => deepEqual(each, entry)) ? entry.user : [],

@@ -10,7 +10,9 @@ export const parseAgentAnswer = (message: string | undefined): AgentAnswer | und
 /** Type guard for the JSON result that an agent writes into its termination message. */
 const isAnswer = (value: object): value is AgentAnswer => 'ok' in value;
 
-/** The amounts in a line of an agent's log. Undefined for any other line, and for values that the status cannot hold. */
+/**
+ * The amounts in a line of an agent's log. Undefined for any other line, and for values that the status cannot hold.
+ */
 export function parseProgressLine(line: string | undefined): Progress | undefined {
   const { done, total, unit } = Object(tryParseJSON(line));
   if (!Number.isSafeInteger(done) || !['Bytes', 'Revisions', 'Keys'].includes(unit)) return undefined;

@@ -1,4 +1,5 @@
-// The container of an agent: the image of the operator, with a task. Only this container has the credentials of the store. Pure.
+// The container of an agent: the image of the operator, with a task. Only this container has the credentials of the
+// store. Pure.
 import type { V1Container, V1EnvVar, V1ResourceRequirements, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import { caFolder, credentialsFolder, taskVariable, volumeFolder, type AgentTask } from '../../agent/protocol/task.ts';
 import type { AgentSettings } from '../../crd/schema/backup.ts';
@@ -46,8 +47,8 @@ export const agentContainerOf = (input: AgentContainerInput): Raw<V1Container> =
 };
 
 /**
- * The environment of an agent's container: the task as JSON, and the user's variables only if it uses a store: a Secret missing there must not hold up the
- * recovery of a lost quorum.
+ * The environment of an agent's container: the task as JSON, and the user's variables only if it uses a store: a Secret
+ * missing there must not hold up the recovery of a lost quorum.
  */
 function envOf({ env = [] }: AgentSettings, task: AgentTask): Raw<V1EnvVar>[] {
   // The kubelet would replace `$(NAME)` and `$$`, for example in a prefix.
@@ -57,8 +58,8 @@ function envOf({ env = [] }: AgentSettings, task: AgentTask): Raw<V1EnvVar>[] {
 }
 
 /**
- * The resource requests and limits of an agent's container, with defaults. Kubernetes refuses a limit below its request. So a default follows what the user has
- * set, and a limit follows a request of the user.
+ * The resource requests and limits of an agent's container, with defaults. Kubernetes refuses a limit below its
+ * request. So a default follows what the user has set, and a limit follows a request of the user.
  */
 function resourcesOf({ resources = {} }: AgentSettings): V1ResourceRequirements {
   const limits = replaceTinyMemory(stringifyAmounts(resources.limits), '256Mi') ?? { memory: '256Mi' };
@@ -71,7 +72,10 @@ function resourcesOf({ resources = {} }: AgentSettings): V1ResourceRequirements 
 /** Resource quantities by resource name, as in a container's requests or limits. */
 type Amounts = Readonly<Record<string, string>>;
 
-/** Replaces a tiny memory amount by the default. No container starts with `513m`, half a byte, and the recovery of a lost quorum needs an agent, too. */
+/**
+ * Replaces a tiny memory amount by the default. No container starts with `513m`, half a byte, and the recovery of a
+ * lost quorum needs an agent, too.
+ */
 const replaceTinyMemory = (amounts: Amounts | undefined, memory: string): Amounts | undefined =>
   isBelowOneMi(amounts?.['memory']) ? { ...amounts, memory } : amounts;
 
@@ -114,8 +118,8 @@ export function storeMountsOf({ s3, gcs, azure, volumeClaim }: Destination): rea
 }
 
 /**
- * Mounts a Secret, if one is named. A Secret of the user is optional: without it, the Pod would wait silently, but the agent says what is missing. For a Secret
- * that the operator creates after the Pod, the kubelet waits.
+ * Mounts a Secret, if one is named. A Secret of the user is optional: without it, the Pod would wait silently, but the
+ * agent says what is missing. For a Secret that the operator creates after the Pod, the kubelet waits.
  */
 export const secretMount = (
   name: string,

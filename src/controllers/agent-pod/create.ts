@@ -26,13 +26,16 @@ export function createFirstAcceptedPod(
     );
 }
 
-/** Creates one agent Pod, on the node of its backup store's PVC if necessary. `accountOfToday`: the ServiceAccount to use if the Pod's own is gone. */
+/**
+ * Creates one agent Pod, on the node of its backup store's PVC if necessary. `accountOfToday`: the ServiceAccount to
+ * use if the Pod's own is gone.
+ */
 export const createAgentPod = (kube: Kube, pod: Pod, accountOfToday?: string): Promise<Pod> =>
   colocateIfNeeded(kube, pod).then((each) => createWithAccountFallback(kube, each, accountOfToday));
 
 /**
- * Gives an agent Pod an affinity to the recorder (continuous backup Pod), if that one's labels say that their backup PVC is for one node. Without such a Pod,
- * an agent runs anywhere.
+ * Gives an agent Pod an affinity to the recorder (continuous backup Pod), if that one's labels say that their backup
+ * PVC is for one node. Without such a Pod, an agent runs anywhere.
  */
 function colocateIfNeeded(kube: Kube, pod: Pod): Promise<Pod> {
   const claim = storeClaimOf(pod);
@@ -44,8 +47,8 @@ function colocateIfNeeded(kube: Kube, pod: Pod): Promise<Pod> {
 }
 
 /**
- * Creates the Pod, with `accountOfToday` if the ServiceAccount that took the snapshot is gone. The refusal tells that, also if the operator is not allowed to
- * read ServiceAccounts.
+ * Creates the Pod, with `accountOfToday` if the ServiceAccount that took the snapshot is gone. The refusal tells that,
+ * also if the operator is not allowed to read ServiceAccounts.
  */
 function createWithAccountFallback(kube: Kube, pod: Pod, accountOfToday?: string): Promise<Pod> {
   return createWithPullSecrets(kube, pod).catch((error: unknown) => {
@@ -58,8 +61,8 @@ function createWithAccountFallback(kube: Kube, pod: Pod, accountOfToday?: string
 }
 
 /**
- * Creates the Pod with the pull Secrets of its ServiceAccount added, which Kubernetes does only if the Pod names none. Ours must not displace them: those of
- * the operator are possibly not in this namespace.
+ * Creates the Pod with the pull Secrets of its ServiceAccount added, which Kubernetes does only if the Pod names none.
+ * Ours must not displace them: those of the operator are possibly not in this namespace.
  */
 function createWithPullSecrets(kube: Kube, pod: Pod): Promise<Pod> {
   const { metadata: { namespace = '' } = {}, spec } = pod;
@@ -72,7 +75,10 @@ function createWithPullSecrets(kube: Kube, pod: Pod): Promise<Pod> {
     .then((more) => kube.create(podKind, { ...pod, spec: { ...spec, imagePullSecrets: [...own, ...more] } }));
 }
 
-/** A `catch` handler that gives no image pull Secrets if the ServiceAccount cannot be read. If it does not exist, Kubernetes refuses the Pod and says so. */
+/**
+ * A `catch` handler that gives no image pull Secrets if the ServiceAccount cannot be read. If it does not exist,
+ * Kubernetes refuses the Pod and says so.
+ */
 function noneIfUnknown(error: unknown): never[] {
   if (isKubeRejection(error) || (error instanceof KubeError && error.code === 'NotFound')) return [];
   throw error;

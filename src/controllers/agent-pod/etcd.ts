@@ -13,7 +13,10 @@ export const verificationContainerName = 'etcd';
 /** Where the containers of a test restore mount their temporary data volume. */
 export const scratchDataMount: V1VolumeMount = { name: 'data', mountPath: '/var/lib/etcd' };
 
-/** A temporary volume like the PVC of a member: a restore needs as much room, and policies demand the same labels. It is deleted with the Pod. */
+/**
+ * A temporary volume like the PVC of a member: a restore needs as much room, and policies demand the same labels. It is
+ * deleted with the Pod.
+ */
 export function scratchDataVolume(cluster: EtcdCluster): Raw<V1Volume> {
   const { storage } = withGrownSize(cluster.spec, cluster.status?.grownSize);
   if (storage.medium === 'Memory') return { name: scratchDataMount.name, emptyDir: {} };

@@ -1,5 +1,6 @@
 // Finds out that a Pod beside the members has run out of memory, and which setting limits it. Pure.
-// Danger avoided: the Pod starts again and again, each time reads the same data from etcd, and nobody learns what to change.
+// Danger avoided: the Pod starts again and again, each time reads the same data from etcd, and nobody learns what to
+// change.
 import type { V1Container, V1ContainerStatus } from '@kubernetes/client-node';
 import type { Pod, Raw } from '../../kube/objects.ts';
 import { wholeQuantity } from '../../values/quantity.ts';
@@ -15,8 +16,8 @@ export interface OutOfMemory {
 }
 
 /**
- * The delay before an agent Pod that ran out of memory is retried, unless its settings change. Not for ever: the node or a single large write can have been the
- * cause.
+ * The delay before an agent Pod that ran out of memory is retried, unless its settings change. Not for ever: the node
+ * or a single large write can have been the cause.
  */
 export const outOfMemoryBackOffMs = 30 * 60_000;
 
@@ -45,8 +46,8 @@ export function outOfMemoryOf({ metadata = {}, status = {} }: Pod, names: readon
 }
 
 /**
- * The current and the last termination of a container, if it ran out of memory. V8 aborts by itself when its heap is full. The exit code depends on the
- * platform, but the termination message has the end of the log.
+ * The current and the last termination of a container, if it ran out of memory. V8 aborts by itself when its heap is
+ * full. The exit code depends on the platform, but the termination message has the end of the log.
  */
 const outOfMemoryEndsOf = ({ state, lastState }: Raw<V1ContainerStatus>) =>
   [state?.terminated ?? [], lastState?.terminated ?? []]
@@ -57,7 +58,10 @@ const outOfMemoryEndsOf = ({ state, lastState }: Raw<V1ContainerStatus>) =>
 export const isInterruption = (reason: string | undefined): boolean =>
   [undefined, 'SnapshotInterrupted', 'MemberChanged'].includes(reason);
 
-/** Tells etcd and its tool their memory limit, as for a member. Otherwise Go lets the heap double, and a limit that suits the members kills a restore. */
+/**
+ * Tells etcd and its tool their memory limit, as for a member. Otherwise Go lets the heap double, and a limit that
+ * suits the members kills a restore.
+ */
 export function withGoMemoryLimit(container: Raw<V1Container>): Raw<V1Container> {
   const { name, resources, env = [] } = container;
   const limit = wholeQuantity(resources?.limits?.['memory'] ?? '');

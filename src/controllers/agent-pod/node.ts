@@ -11,7 +11,10 @@ export const storeClaimOf = ({ spec }: Pod): string | undefined =>
 /** The labels of all Pods that must share a node for this PVC. Hashed, because its name can be too long for a label. */
 export const colocationLabels = (claim: string): Record<string, string> => ({ [labels.storeVolume]: hash(claim) });
 
-/** Adds an affinity to the other Pods of this PVC. The Pod matches its own term, so it gets the node of the others, or any node if none runs. */
+/**
+ * Adds an affinity to the other Pods of this PVC. The Pod matches its own term, so it gets the node of the others, or
+ * any node if none runs.
+ */
 export function withColocationAffinity(pod: Pod, claim: string): Pod {
   const { metadata, spec = { containers: [] } } = pod;
   const { podAffinity = {} } = spec.affinity ?? {};

@@ -40,7 +40,10 @@ export interface ObservedAgent {
 /** The names of an agent Pod's containers that run one after another, in their order. */
 type Steps = readonly string[];
 
-/** Reads an agent's state from its Pod. `lastLine`: the last line of its log. `steps`: its containers that run one after another. */
+/**
+ * Reads an agent's state from its Pod. `lastLine`: the last line of its log. `steps`: its containers that run one after
+ * another.
+ */
 export const observeAgentPod = (pod: Pod, lastLine: string, steps: Steps): ObservedAgent =>
   withoutUndefined<ObservedAgent>({
     ...identityOf(pod),
@@ -61,7 +64,10 @@ function identityOf({ metadata = {} }: Pod): Pick<ObservedAgent, 'name' | 'uid' 
 /** The terminated state of the agent Pod's current container. Undefined until it has ended. */
 const terminationOf = (pod: Pod, steps: Steps) => currentContainer(pod, steps)?.state?.terminated;
 
-/** The agent's result, from its termination message. A failure gets a hint if a sidecar is the likely cause. A lack of memory counts as an answer. */
+/**
+ * The agent's result, from its termination message. A failure gets a hint if a sidecar is the likely cause. A lack of
+ * memory counts as an answer.
+ */
 function answerOf(pod: Pod, steps: Steps): AgentAnswer | undefined {
   const answer = parseAgentAnswer(terminationOf(pod, steps)?.message);
   if (answer?.ok === true || !(hasAgentEnded(pod, steps) || isEtcdWaiting(pod))) return answer;

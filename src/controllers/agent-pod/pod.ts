@@ -1,5 +1,5 @@
-// Gives each Pod beside the members its settings. The caller says what the work needs: containers, volumes, and the place of a member if the
-// Pod must have that. docs/agents.md has the table of what comes from where. Pure.
+// Gives each Pod beside the members its settings. The caller says what the work needs: containers, volumes, and the
+// place of a member if the Pod must have that. docs/agents.md has the table of what comes from where. Pure.
 import type { V1Container, V1PodSpec, V1Toleration } from '@kubernetes/client-node';
 import { originVariables } from '../../agent/protocol/pod-origin.ts';
 import { agentContainer, taskVariable } from '../../agent/protocol/task.ts';
@@ -21,20 +21,26 @@ export interface AgentPodInput {
   readonly metadata: ObjectMeta;
   /** Its fields win over the settings. */
   readonly work: Raw<V1PodSpec>;
-  /** For the image of the operator. Absent if the Pod has only images of etcd: it then pulls exactly as a member does. */
+  /**
+   * For the image of the operator. Absent if the Pod has only images of etcd: it then pulls exactly as a member does.
+   */
   readonly pullSecrets?: readonly string[];
   readonly stands: AgentPlacement;
 }
 
 /**
  * Where an agent Pod runs, and what it inherits from the members.
- * - `Apart`: on any node, and without the labels of the members. Users select members by those in NetworkPolicies and in anti-affinities.
+ * - `Apart`: on any node, and without the labels of the members. Users select members by those in NetworkPolicies and
+ *   in anti-affinities.
  * - `LikeMember`: on any node, with all that a policy possibly demands and that members have.
  * - `ForMember`: where a member runs or will run. `work` has the place and the identity.
  */
 export type AgentPlacement = 'Apart' | 'LikeMember' | 'ForMember';
 
-/** Builds the manifest of a Pod that runs the operator's agent for a cluster: the given containers, with the common security and scheduling settings. */
+/**
+ * Builds the manifest of a Pod that runs the operator's agent for a cluster: the given containers, with the common
+ * security and scheduling settings.
+ */
 export function buildAgentPod(input: AgentPodInput): Pod {
   const { spec, work, stands } = input;
   const metadata = metadataOf(input);
@@ -69,13 +75,17 @@ export interface PodVariants {
   readonly pod: Pod;
   /** Policies that accept members probably accept this Pod. Absent if it would be the same. */
   readonly ifRefused?: Pod;
-  /** The quota for the PriorityClass of members can be just enough for them. Absent unless the priority is inherited. */
+  /**
+   * The quota for the PriorityClass of members can be just enough for them. Absent unless the priority is inherited.
+   */
   readonly withoutPriority?: Pod;
   /** The fallback ServiceAccount for each variant, if the one that has stored the data is gone. */
   readonly accountOfToday?: string;
 }
 
-/** An agent Pod for any node, and its fallbacks if Kubernetes refuses it: placed like a member, or without a priority. */
+/**
+ * An agent Pod for any node, and its fallbacks if Kubernetes refuses it: placed like a member, or without a priority.
+ */
 export function podVariantsOf({ backup }: AgentSpec, podThat: (stands: AgentPlacement) => Pod): PodVariants {
   const pod = podThat('Apart');
   const ifRefused = podThat('LikeMember');
@@ -96,8 +106,9 @@ export function withRequests({ spec = { containers: [] }, ...pod }: Pod, request
 }
 
 /**
- * Adds a first-choice variant of an agent Pod that requests ephemeral storage for a snapshot and `spareGi` more, unless the user has set an amount.
- * Not below 1Gi: any node has that, and some nodes for development offer no ephemeral storage to the scheduler.
+ * Adds a first-choice variant of an agent Pod that requests ephemeral storage for a snapshot and `spareGi` more, unless
+ * the user has set an amount. Not below 1Gi: any node has that, and some nodes for development offer no ephemeral
+ * storage to the scheduler.
  */
 export function withRoomForSnapshot(
   variants: PodVariants,
@@ -128,7 +139,10 @@ type PodSettings = NonNullable<EtcdClusterSpec['pod']>;
 const inheritedPodSettings = ({ pod = {} }: AgentSpec, placement: AgentPlacement): PodSettings =>
   placement === 'Apart' ? {} : pod;
 
-/** An agent Pod's ServiceAccount, node selector, runtime class, priority and tolerations. `backup.agent` overrides what it inherits. */
+/**
+ * An agent Pod's ServiceAccount, node selector, runtime class, priority and tolerations. `backup.agent` overrides what
+ * it inherits.
+ */
 function schedulingSettings({ pod = {}, backup = {} }: AgentSpec, like: PodSettings): Partial<Raw<V1PodSpec>> {
   const { agent = {} } = backup;
   const { serviceAccountName, nodeSelector, runtimeClassName } = { ...like, ...agent };
@@ -143,8 +157,8 @@ function schedulingSettings({ pod = {}, backup = {} }: AgentSpec, like: PodSetti
 }
 
 /**
- * Limits inherited tolerations of a dead node to 5 minutes. Members can wait for such a node, but another attempt needs the end of this Pod. Of two tolerations
- * for a taint, the first one counts.
+ * Limits inherited tolerations of a dead node to 5 minutes. Members can wait for such a node, but another attempt needs
+ * the end of this Pod. Of two tolerations for a taint, the first one counts.
  */
 function withDefaultDeadNodeTolerations(tolerations: readonly Raw<V1Toleration>[] = []): readonly Raw<V1Toleration>[] {
   const asUsual = deadNodeTaints
@@ -164,8 +178,8 @@ function pullSecretsOf({ spec, work, pullSecrets }: AgentPodInput): Raw<V1PodSpe
 const unlessEmpty = <T>(list: T[]): T[] | undefined => (list.length === 0 ? undefined : list);
 
 /**
- * Probes for a container without its own. These never run, so the Pod is never Ready: no Service sends clients there and no budget counts it as healthy,
- * whatever labels users have chosen. And some policies demand probes.
+ * Probes for a container without its own. These never run, so the Pod is never Ready: no Service sends clients there
+ * and no budget counts it as healthy, whatever labels users have chosen. And some policies demand probes.
  */
 const neverRunProbes = {
   livenessProbe: { tcpSocket: { port: 1 }, initialDelaySeconds: 2 ** 31 - 1 },
@@ -173,8 +187,8 @@ const neverRunProbes = {
 };
 
 /**
- * The metadata of an agent Pod. Merges the user's labels and annotations, except reserved names. So only the caller could add the labels that our Services and
- * our budget select.
+ * The metadata of an agent Pod. Merges the user's labels and annotations, except reserved names. So only the caller
+ * could add the labels that our Services and our budget select.
  */
 function metadataOf(input: AgentPodInput): ObjectMeta {
   const { spec, metadata, work, stands } = input;
@@ -217,8 +231,9 @@ function settingsHash({ spec, work, pullSecrets }: AgentPodInput): string {
 const deadNodeTaints = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
 
 /**
- * Has a Pod that follows the writes of etcd evicted from a dead node after 30 s. Danger avoided: the Pod waits there for the usual 5 minutes, and etcd compacts
- * the writes of that time. Of two tolerations for a taint, the first one counts.
+ * Has a Pod that follows the writes of etcd evicted from a dead node after 30 s. Danger avoided: the Pod waits there
+ * for the usual 5 minutes, and etcd compacts the writes of that time. Of two tolerations for a taint, the first one
+ * counts.
  */
 export function withFastDeadNodeEviction({ spec = { containers: [] }, ...pod }: Pod): Pod {
   const brief = deadNodeTaints.map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 30 }));

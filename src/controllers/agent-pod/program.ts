@@ -34,5 +34,8 @@ export async function resolveAgentProgram(
 /** The command that runs an agent in the image of a release. A test compares it with this image. */
 export const releasedCommand = ['/nodejs/bin/node', '--max-semi-space-size=2', '/app/agent.js'];
 
-/** The name of the operator's container in its own Pod, as the manifests and the chart have it. Other tools add containers. */
+/**
+ * The name of the operator's container in its own Pod, as the manifests and the chart have it. Other tools add
+ * containers.
+ */
 export const operatorContainerName = 'operator';

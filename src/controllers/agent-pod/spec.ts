@@ -1,4 +1,5 @@
-// The part of the spec of an EtcdCluster that Pods beside the members take their settings from, also as text for the time after the cluster. Pure.
+// The part of the spec of an EtcdCluster that Pods beside the members take their settings from, also as text for the
+// time after the cluster. Pure.
 import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
 import { isRecord, deepEqual } from '../../values/deep-equal.ts';
 import { parseJsonAs } from './answer.ts';
@@ -21,7 +22,10 @@ const placementShape = {
 /** The field types of the security settings, as a part of `agentSpecShape`. */
 const securityShape = { securityProfile: 'text', securityContext: 'map', containerSecurityContext: 'map' };
 
-/** The names and JSON types of the EtcdCluster spec fields that agent Pods use. Kubernetes checks what is in the maps and lists when it gets the Pod. */
+/**
+ * The names and JSON types of the EtcdCluster spec fields that agent Pods use. Kubernetes checks what is in the maps
+ * and lists when it gets the Pod.
+ */
 const agentSpecShape = {
   inheritedMetadata: metadataShape,
   image: { pullSecrets: 'list' },
@@ -34,7 +38,10 @@ const agentSpecShape = {
 /** Copies from an EtcdCluster's spec only the fields that agent Pods use. */
 export const pickAgentSpec = (spec: object): AgentSpec => pickFields(spec, agentSpecShape);
 
-/** Parses stored agent settings. Undefined if the text is no JSON, or has another field or another type. People edit this text. */
+/**
+ * Parses stored agent settings. Undefined if the text is no JSON, or has another field or another type. People edit
+ * this text.
+ */
 export const parseAgentSpec = (text: string): AgentSpec | undefined =>
   parseJsonAs(text, (value): value is AgentSpec => deepEqual(pickAgentSpec(value), value));
 

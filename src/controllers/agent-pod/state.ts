@@ -1,5 +1,6 @@
-// How far a Pod beside the members is. Only our containers say that: meshes and other tools add theirs at any place, and such a container can
-// end with any code, or never. So the phase of the Pod only tells of an end that the kubelet has made. Pure.
+// How far a Pod beside the members is. Only our containers say that: meshes and other tools add theirs at any place,
+// and such a container can end with any code, or never. So the phase of the Pod only tells of an end that the kubelet
+// has made. Pure.
 import type { V1ContainerStatus } from '@kubernetes/client-node';
 import { annotations } from '../../crd/labels.ts';
 import { missingPodUserMessage } from '../../crd/helpers/pod-security.ts';
@@ -10,7 +11,10 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 /** The status of one container of a Pod. */
 type Status = Raw<V1ContainerStatus>;
 
-/** The names of an agent Pod's own containers that run one after another, in their order. The Pod has at least the last one. */
+/**
+ * The names of an agent Pod's own containers that run one after another, in their order. The Pod has at least the last
+ * one.
+ */
 type Steps = readonly string[];
 
 /** The statuses of the named containers of an agent Pod, in the order in which they run. */
@@ -22,7 +26,10 @@ const statusesOf = ({ status }: Pod, steps: Steps): readonly Status[] => {
 /** Whether the container has exited with code 0. */
 const hasSucceeded = ({ state }: Status): boolean => state?.terminated?.exitCode === 0;
 
-/** The first of an agent Pod's own containers that has not succeeded, or else the last one. Undefined until the kubelet reports it. */
+/**
+ * The first of an agent Pod's own containers that has not succeeded, or else the last one. Undefined until the kubelet
+ * reports it.
+ */
 export const currentContainer = (pod: Pod, steps: Steps): Status | undefined =>
   statusesOf(pod, steps).find((status) => !hasSucceeded(status) || status.name === steps.at(-1));
 
@@ -45,7 +52,9 @@ export interface AgentWait {
   readonly settings: string;
 }
 
-/** Why and since when an agent Pod waits for its next container to start. Undefined if one runs, or the agent has ended. */
+/**
+ * Why and since when an agent Pod waits for its next container to start. Undefined if one runs, or the agent has ended.
+ */
 export function agentWaitOf(pod: Pod, steps: Steps): AgentWait | undefined {
   const next = currentContainer(pod, steps);
   if (hasAgentEnded(pod, steps) || next?.state?.running !== undefined) return undefined;
@@ -69,7 +78,9 @@ function waitStartOf({ metadata }: Pod, last: Status | undefined): number | unde
 /** The hash of the settings that an agent Pod was built with, from its annotation. */
 export const settingsHashOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
 
-/** How long an agent Pod can wait to start before it is overdue. A node group that grows on demand needs some minutes. */
+/**
+ * How long an agent Pod can wait to start before it is overdue. A node group that grows on demand needs some minutes.
+ */
 const startTimeoutMs = 300_000;
 
 /** Whether an agent Pod has waited for `startTimeoutMs` or longer for a container to start. */
@@ -92,7 +103,10 @@ export const shouldReplaceWaitingPod = (wait: AgentWait, wanted: Pod, now: numbe
 export const foreignContainerProblem = (pod: Pod, steps: Steps): string | undefined =>
   describeContainerProblem(blockingForeignContainer(pod, steps));
 
-/** The init container of another tool that ours wait for. A native sidecar blocks only until it has started, and ends with the Pod. */
+/**
+ * The init container of another tool that ours wait for. A native sidecar blocks only until it has started, and ends
+ * with the Pod.
+ */
 function blockingForeignContainer(pod: Pod, steps: Steps): Status | undefined {
   const sidecars = (pod.spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   const hadTurn = (status: Status): boolean =>
@@ -128,8 +142,9 @@ function whyWaiting(status: Status | undefined): string {
 const normalWaitReasons: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
 
 /**
- * Adds a hint to a failed agent's message if a service mesh sidecar is the likely cause: a mesh with a CNI plugin redirects connections from the start of the
- * Pod on, but a classic sidecar starts after the init containers. `ours`: all our containers.
+ * Adds a hint to a failed agent's message if a service mesh sidecar is the likely cause: a mesh with a CNI plugin
+ * redirects connections from the start of the Pod on, but a classic sidecar starts after the init containers. `ours`:
+ * all our containers.
  */
 export function withSidecarHint(pod: Pod, ours: Steps, { reason, message }: AgentFailure): string {
   const { initContainerStatuses: first = [] } = pod.status ?? {};

@@ -67,7 +67,10 @@ export const executeCertificateStep = <K extends CertificateStep['kind']>(
   step: StepOf<K>,
 ): Promise<unknown> => stepExecutors[step.kind](kube, seen, step);
 
-/** Executes one step of a CA rotation in the CA's Secret: prepares the next CA, switches to it, or forgets the former one. */
+/**
+ * Executes one step of a CA rotation in the CA's Secret: prepares the next CA, switches to it, or forgets the former
+ * one.
+ */
 async function changeAuthority(
   kube: Kube,
   seen: ObservedWithKeys,
@@ -101,7 +104,10 @@ async function prepareNextAuthority(
   return { ...rest, 'next.crt': next.certificate, 'next.key': next.key };
 }
 
-/** The CA that a person has written into the Secret, if it is usable. It can be any certificate, and one that expires soon would be replaced at once. */
+/**
+ * The CA that a person has written into the Secret, if it is usable. It can be any certificate, and one that expires
+ * soon would be replaced at once.
+ */
 function usableAuthority(pair: KeyPair, now: number): KeyPair | undefined {
   const facts = certificateFacts(pair.certificate);
   return facts === undefined || facts.startsAt > now || isCAExpiring(facts, now) ? undefined : toUsableCA(pair);
@@ -126,7 +132,10 @@ function promoteNextAuthority(secret: Secret): Record<string, string> {
   };
 }
 
-/** Until when the former CA stays trusted: until all its certificates have expired. A person who asks for another CA does not want to wait for that. */
+/**
+ * Until when the former CA stays trusted: until all its certificates have expired. A person who asks for another CA
+ * does not want to wait for that.
+ */
 const formerAuthorityDeadline = ({ observed }: ObservedWithKeys): string =>
   rfc3339(observed.now + (observed.rotationAskedAt === undefined ? certificateDurationMs(observed) : 0));
 
@@ -173,8 +182,8 @@ function requestFromCertManager(kube: Kube, seen: ObservedWithKeys, { leaf }: St
 }
 
 /**
- * Writes the Secret of a CA. The EtcdCluster and each PVC own it. So Kubernetes deletes the CA after the last of them, and a cluster that adopts the PVCs finds
- * it.
+ * Writes the Secret of a CA. The EtcdCluster and each PVC own it. So Kubernetes deletes the CA after the last of them,
+ * and a cluster that adopts the PVCs finds it.
  */
 function writeAuthority(
   kube: Kube,
@@ -226,7 +235,10 @@ function publishTrustBundle(
   return kube.create(configMapKind, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
 }
 
-/** Writes Kubernetes' refusal (`text`) into an annotation of the trust ConfigMap. Its CAs stay, and the next good reconcile removes the annotation. */
+/**
+ * Writes Kubernetes' refusal (`text`) into an annotation of the trust ConfigMap. Its CAs stay, and the next good
+ * reconcile removes the annotation.
+ */
 export async function recordCertificateRefusal(
   kube: Kube,
   cluster: EtcdCluster,

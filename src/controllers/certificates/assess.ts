@@ -17,8 +17,8 @@ export const isExternallyIssued = (
 ): boolean => name === 'server' && spec.tls !== undefined && spec.tls.client.issuer.type !== 'Operator';
 
 /**
- * Whether an external issuer's certificate is the one that members have, or about to expire before the one that members show: somebody has restored an older
- * Secret.
+ * Whether an external issuer's certificate is the one that members have, or about to expire before the one that members
+ * show: somebody has restored an older Secret.
  */
 export function isNoBetter(
   { certificate: next, files }: ObservedLeaf,

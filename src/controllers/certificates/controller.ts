@@ -1,4 +1,5 @@
-// Starts the controller of certificates. It issues and renews them also while a cluster is paused, hibernated, or has an invalid spec.
+// Starts the controller of certificates. It issues and renews them also while a cluster is paused, hibernated, or has
+// an invalid spec.
 import { connect } from 'node:tls';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
 import { probeTLS } from '../../etcd/tls-probe.ts';
@@ -73,8 +74,8 @@ export function startCertificateController(options: CertificateOptions): Control
 const handshakeTimeoutMs = 2_000;
 
 /**
- * The name of the CA that issued the certificate that a member shows. A member reads its certificate again for each connection, so only a
- * connection tells. Undefined if the member does not answer, or speaks no TLS at this port.
+ * The name of the CA that issued the certificate that a member shows. A member reads its certificate again for each
+ * connection, so only a connection tells. Undefined if the member does not answer, or speaks no TLS at this port.
  */
 export function probeCertificateIssuer(host: string, port: number): Promise<string | undefined> {
   return new Promise((resolve) => {

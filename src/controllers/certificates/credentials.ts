@@ -11,7 +11,10 @@ import { secretKind } from '../../kube/objects.ts';
 import { splitKey } from '../../values/object-key.ts';
 import { decodePassword } from '../../values/password.ts';
 
-/** Reads the operator's password, and root's as a fallback. `certificate`: the Secret with the certificate of the operator, as `namespace/name`. */
+/**
+ * Reads the operator's password, and root's as a fallback. `certificate`: the Secret with the certificate of the
+ * operator, as `namespace/name`.
+ */
 export async function readOperatorCredentials(kube: Kube, certificate: string): Promise<readonly EtcdCredentials[]> {
   const { namespace, name: secret } = splitKey(certificate);
   const name = secret.slice(0, -tlsNames('').operator.length);

@@ -1,4 +1,5 @@
-// The steps of a CA rotation that lock out an application that has not reloaded its files: when each is due, and how long the user can hold it. Pure.
+// The steps of a CA rotation that lock out an application that has not reloaded its files: when each is due, and how
+// long the user can hold it. Pure.
 // Danger avoided: somebody forgets a hold, and a certificate or its CA expires.
 import { isCARotationHeld } from '../../crd/labels.ts';
 import { parseCertificateBundle } from '../../pki/certificate.ts';
@@ -8,7 +9,10 @@ import type { ObservedCertificates } from './observed.ts';
 import { secretPropagationMs } from './propagation.ts';
 import { sidesInUse } from './wanted.ts';
 
-/** By when applications must have reloaded `ca.crt` or `tls.crt` for one step of a CA rotation. Times are milliseconds since the epoch. */
+/**
+ * By when applications must have reloaded `ca.crt` or `tls.crt` for one step of a CA rotation. Times are milliseconds
+ * since the epoch.
+ */
 export interface ReloadDeadline {
   /** What applications must have reloaded. */
   readonly file: 'ca.crt' | 'tls.crt';
@@ -29,8 +33,8 @@ export const isRotationStepHeld = (
   now < deadline.holdLimit;
 
 /**
- * By when applications must reload `ca.crt`: before the next CA issues the certificate of the members. During a hold, the current CA goes on renewing all
- * certificates.
+ * By when applications must reload `ca.crt`: before the next CA issues the certificate of the members. During a hold,
+ * the current CA goes on renewing all certificates.
  */
 export function switchDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const { issuer, next } = o.authorities.client;
@@ -38,7 +42,10 @@ export function switchDeadline(o: ObservedCertificates): ReloadDeadline | undefi
   return { file: 'ca.crt', dueAt: createdAt(next) + distributionMs(o), holdLimit: lastSafeIssuance(o) };
 }
 
-/** By when applications must reload `ca.crt`: before members give up a certificate of a former CA, which nothing can renew. */
+/**
+ * By when applications must reload `ca.crt`: before members give up a certificate of a former CA, which nothing can
+ * renew.
+ */
 export function reissueDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const shown = o.leaves.server?.certificate;
   const isFormer = o.authorities.client.former.some(({ subject }) => subject === shown?.issuer);
@@ -51,7 +58,10 @@ export function reissueDeadline(o: ObservedCertificates): ReloadDeadline | undef
   };
 }
 
-/** By when applications must reload `ca.crt`: before members get a certificate from another CA of cert-manager or of the user. */
+/**
+ * By when applications must reload `ca.crt`: before members get a certificate from another CA of cert-manager or of the
+ * user.
+ */
 export function copyDeadline({
   now,
   issued,
@@ -68,8 +78,8 @@ export function copyDeadline({
 }
 
 /**
- * By when applications must reload `tls.crt`: before members refuse the client certificates of a former CA. Until `formerUntil`, ordinary renewals replace
- * those.
+ * By when applications must reload `tls.crt`: before members refuse the client certificates of a former CA. Until
+ * `formerUntil`, ordinary renewals replace those.
  */
 export function forgetDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const { next, former } = o.authorities.client;
@@ -79,7 +89,10 @@ export function forgetDeadline(o: ObservedCertificates): ReloadDeadline | undefi
   return { file: 'tls.crt', dueAt: writtenAt + secretPropagationMs, holdLimit: lastSafeIssuance(o) };
 }
 
-/** Until when members trust the former client CAs in any case. After the loss of a key, the coming switch sets this time, so it is a lower bound. */
+/**
+ * Until when members trust the former client CAs in any case. After the loss of a key, the coming switch sets this
+ * time, so it is a lower bound.
+ */
 function formerTrustEnd(o: ObservedCertificates): number {
   const { issuer, next, formerUntil = 0 } = o.authorities.client;
   return issuer === undefined && next !== undefined ? createdAt(next) + distributionMs(o) : formerUntil;
@@ -96,7 +109,7 @@ export const distributionMs = (o: ObservedCertificates): number =>
   o.rotationAskedAt === undefined ? Math.min(certificateDurationMs(o), maxDistributionMs) : secretPropagationMs;
 
 /**
- * The longest wait for applications to load the next CA: half a year. Otherwise certificates of two years would expire with the former CA before the next CA
- * issues any.
+ * The longest wait for applications to load the next CA: half a year. Otherwise certificates of two years would expire
+ * with the former CA before the next CA issues any.
  */
 const maxDistributionMs = 4_380 * 3_600_000;

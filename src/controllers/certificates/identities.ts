@@ -8,12 +8,14 @@ import { secretFieldText } from '../../pki/secret-data.ts';
 import { splitKey } from '../../values/object-key.ts';
 import { readOperatorCredentials } from './credentials.ts';
 
-/** How long the operator's client certificate is cached: one read serves all members that are asked at the same time. */
+/**
+ * How long the operator's client certificate is cached: one read serves all members that are asked at the same time.
+ */
 const cacheTtlMs = 10_000;
 
 /**
- * How long the last certificate stands in for a deleted Secret. The certificates controller writes that again, but only in its next reconcile, up to five
- * minutes later.
+ * How long the last certificate stands in for a deleted Secret. The certificates controller writes that again, but only
+ * in its next reconcile, up to five minutes later.
  */
 const fallbackTtlMs = 3_600_000;
 
@@ -23,7 +25,10 @@ interface CachedIdentity {
   readonly identity: Promise<ClientIdentity>;
 }
 
-/** Creates a cached lookup of the operator's TLS client certificate, key and CAs, by the `namespace/name` of their Secret. */
+/**
+ * Creates a cached lookup of the operator's TLS client certificate, key and CAs, by the `namespace/name` of their
+ * Secret.
+ */
 export function createIdentityCache(kube: Kube, now: () => number): FindIdentity {
   const known = new Map<string, CachedIdentity>();
   const last = new Map<string, CachedIdentity>();

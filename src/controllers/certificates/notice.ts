@@ -16,7 +16,10 @@ import {
 import type { ObservedCertificates } from './observed.ts';
 import { certificateUsers, sidesInUse } from './wanted.ts';
 
-/** The status notice about the nearest deadline of a CA rotation. Undefined if no application has to reload its certificates. */
+/**
+ * The status notice about the nearest deadline of a CA rotation. Undefined if no application has to reload its
+ * certificates.
+ */
 export function rotationNoticeOf(o: ObservedCertificates): RotationNotice | undefined {
   const timeOf = (each: ReloadDeadline): number => (isPostponed(o, each) ? each.holdLimit : each.dueAt);
   const [nearest] = [switchDeadline, reissueDeadline, copyDeadline, forgetDeadline]
@@ -48,7 +51,10 @@ function reloadDueNotice(o: ObservedCertificates, { file, dueAt, holdLimit }: Re
   };
 }
 
-/** Advises which applications must reload in a CA rotation, by the source of their files. The operator cannot see which of them have reloaded. */
+/**
+ * Advises which applications must reload in a CA rotation, by the source of their files. The operator cannot see which
+ * of them have reloaded.
+ */
 function reloadAdvice({ cluster, users = [] }: ObservedCertificates, file: string, when: string): string {
   const names = tlsNames(cluster.metadata?.name ?? '');
   const sources = [

@@ -1,4 +1,5 @@
-// One observation of the certificates of a cluster. The Secrets are read by their names, so the operator never lists Secrets of others.
+// One observation of the certificates of a cluster. The Secrets are read by their names, so the operator never lists
+// Secrets of others.
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
@@ -75,7 +76,10 @@ export interface ObservedWithKeys extends CertificateState {
   readonly given: SecretVersions;
 }
 
-/** Reads everything about a cluster's certificates. Undefined if the cluster does not exist, is being deleted, or needs no certificates. */
+/**
+ * Reads everything about a cluster's certificates. Undefined if the cluster does not exist, is being deleted, or needs
+ * no certificates.
+ */
 export async function observeCertificates(
   sources: CertificateSources,
   at: Required<Name>,
@@ -92,7 +96,9 @@ export async function observeCertificates(
   return { ...seen, observed: { ...o, members, ...withFailedTrial(o) } };
 }
 
-/** The fields that report a failed canary of the next server certificate as a problem for a person. Empty without one. */
+/**
+ * The fields that report a failed canary of the next server certificate as a problem for a person. Empty without one.
+ */
 function withFailedTrial(o: ObservedCertificates): Partial<ObservedCertificates> {
   const { member, why } = { ...failedTrialOf(o) };
   if (member === undefined) return {};
@@ -182,7 +188,10 @@ const ownersOf = (cluster: EtcdCluster, claims: readonly KubeObject[]): Observed
   ...claims.map((claim) => ownerIdentityOf(claimKind, claim)),
 ];
 
-/** What new user-provided TLS material is checked against: the current server Secret, the operator's client CAs, and the published ones. */
+/**
+ * What new user-provided TLS material is checked against: the current server Secret, the operator's client CAs, and the
+ * published ones.
+ */
 const currentTlsState = (
   { leaves, authorities }: Pick<StoredCertificates, 'leaves' | 'authorities'>,
   published: PublishedTrust | undefined,
@@ -192,7 +201,9 @@ const currentTlsState = (
   published: published?.bundles.client ?? '',
 });
 
-/** The certificate problems to report (name conflicts, unusable user-provided Secrets), and whether a person must act. */
+/**
+ * The certificate problems to report (name conflicts, unusable user-provided Secrets), and whether a person must act.
+ */
 function problemsOf(
   taken: readonly string[],
   given: UserProvidedTls,
@@ -248,7 +259,9 @@ async function readRotationRequest(
   return asked.length === 0 ? {} : { rotationAskedAt: Math.max(...asked) };
 }
 
-/** Reads the Certificate, but only where the spec needs cert-manager: without it, Kubernetes does not know this kind. */
+/**
+ * Reads the Certificate, but only where the spec needs cert-manager: without it, Kubernetes does not know this kind.
+ */
 const readCertManagerCertificate = async (
   kube: Kube,
   { metadata, spec }: EtcdCluster,
@@ -272,7 +285,9 @@ async function clusterWithTLS(kube: Kube, at: Required<Name>): Promise<EtcdClust
 
 const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
 
-/** The PVCs of members that are about to get a Pod, possibly one with earlier CAs. A member that was removed gets none. */
+/**
+ * The PVCs of members that are about to get a Pod, possibly one with earlier CAs. A member that was removed gets none.
+ */
 const claimsWithoutPod = (all: readonly KubeObject[], running: readonly KubeObject[]): readonly KubeObject[] =>
   all.filter(
     (claim) => !isOfRemovedMember(claim) && !running.some((pod) => pod.metadata?.name === claim.metadata?.name),
@@ -320,7 +335,10 @@ interface AuthorityContext extends Pick<ObservedCertificates, 'leaves'> {
   readonly given: UserProvidedTls;
 }
 
-/** The operator's CAs that members use now. Without the ConfigMap, the Pods say which ones they trust. CAs of the spec are not ours. */
+/**
+ * The operator's CAs that members use now. Without the ConfigMap, the Pods say which ones they trust. CAs of the spec
+ * are not ours.
+ */
 function authoritiesInUse(
   side: TlsSide,
   { published, pods: running, leaves, given: { trustedCAs = '' } }: AuthorityContext,
@@ -335,7 +353,10 @@ function authoritiesInUse(
   };
 }
 
-/** The issuers of the certificates that members show. Each connection is a line in a member's log, so it connects only before it drops a former CA. */
+/**
+ * The issuers of the certificates that members show. Each connection is a line in a member's log, so it connects only
+ * before it drops a former CA.
+ */
 async function probeServedIssuers(
   { issuerAt, now }: CertificateSources,
   all: readonly Pod[],

@@ -15,7 +15,10 @@ export interface ObservedCertificates extends ServerNameInputs {
   readonly lost: readonly string[];
   /** The certificate of the members from another issuer than the operator. Absent until there is one. */
   readonly issued?: ObservedLeaf & {
-    /** Clients need no time to read its CA: those that accept the certificate of the members accept it too, or none does. */
+    /**
+     * Clients need no time to read its CA: those that accept the certificate of the members accept it too, or none
+     * does.
+     */
     readonly locksNobodyOut: boolean;
   };
   /** More CAs whose clients are let in, as PEM. Absent while one is missing. */
@@ -37,7 +40,10 @@ export interface ObservedCertificates extends ServerNameInputs {
   readonly published?: PublishedTrust;
   /** The digests of the CAs that each member trusts, of members that use certificates. */
   readonly trusted: Readonly<Record<TlsSide, readonly (readonly string[])[]>>;
-  /** The names of the CAs whose certificates members show. Known only while a former CA can be forgotten, and where a member answers. */
+  /**
+   * The names of the CAs whose certificates members show. Known only while a former CA can be forgotten, and where a
+   * member answers.
+   */
   readonly shown: Readonly<Record<TlsSide, readonly string[]>>;
   /** Absent while no member tries a certificate. */
   readonly trial?: CertificateTrial;
@@ -129,7 +135,10 @@ export interface ObservedLeaf {
   readonly revocationList?: string;
 }
 
-/** What the trust ConfigMap says: the CA bundles that members are to trust, the first expiry, and the users with certificates. */
+/**
+ * What the trust ConfigMap says: the CA bundles that members are to trust, the first expiry, and the users with
+ * certificates.
+ */
 export interface PublishedTrust {
   readonly bundles: Readonly<Record<TlsSide, string>>;
   /** The names in the server certificate, with commas. Absent while clients have only the addresses of the Services. */

@@ -1,5 +1,5 @@
-// What the operator does next about the certificates of a cluster. CAs come first, then certificates, and then the ConfigMap that the members
-// need. So a member never gets a certificate before all members trust its CA. Pure.
+// What the operator does next about the certificates of a cluster. CAs come first, then certificates, and then the
+// ConfigMap that the members need. So a member never gets a certificate before all members trust its CA. Pure.
 import { nextCARotationStep, type CAState, type CARotationStep } from '../../pki/authority.ts';
 import {
   splitPEMCertificates,
@@ -43,7 +43,10 @@ export type NextPairStep =
   /** Copies the certificate of another issuer. */
   | { readonly kind: 'Copy'; readonly leaf: DesiredLeafSecret };
 
-/** One action that the certificates controller plans, such as issuing a certificate, rotating a CA, or publishing the trust bundle. */
+/**
+ * One action that the certificates controller plans, such as issuing a certificate, rotating a CA, or publishing the
+ * trust bundle.
+ */
 export type CertificateStep =
   | NextPairStep
   | CertificateTrialStep<NextPairStep>
@@ -60,7 +63,9 @@ export type CertificateStep =
   | { readonly kind: 'Delete'; readonly leaf: DesiredLeafSecret }
   | { readonly kind: 'Publish'; readonly published: PublishedTrust; readonly problems: readonly string[] };
 
-/** Plans the next steps for a cluster's CAs and certificates, which do not depend on each other. Empty: nothing to do. */
+/**
+ * Plans the next steps for a cluster's CAs and certificates, which do not depend on each other. Empty: nothing to do.
+ */
 export function planCertificates(o: ObservedCertificates): readonly CertificateStep[] {
   const sides = sidesInUse(o.cluster);
   if (o.taken.some((object) => !isUserCertificateSecret(o.cluster, object))) return publishIfChanged(o, o.published);
@@ -74,7 +79,10 @@ export function planCertificates(o: ObservedCertificates): readonly CertificateS
   return groups.find((steps) => steps.length > 0) ?? [];
 }
 
-/** The leaf certificates to maintain. A user is published before it gets one, so the operator finds each certificate again that it has to delete. */
+/**
+ * The leaf certificates to maintain. A user is published before it gets one, so the operator finds each certificate
+ * again that it has to delete.
+ */
 const leavesInUse = (o: ObservedCertificates): readonly DesiredLeafSecret[] =>
   wantedLeaves(o.cluster, o.domain)
     .filter(({ side }) => sidesInUse(o.cluster).includes(side))
@@ -106,7 +114,10 @@ function authoritySteps(o: ObservedCertificates, side: TlsSide): readonly Certif
   return hasOwners(o, authority.owners) ? [] : [{ kind: 'KeepAuthority', side }];
 }
 
-/** Whether the user holds the switch to the next CA. Never after the loss of a key: nothing could renew the certificates. */
+/**
+ * Whether the user holds the switch to the next CA. Never after the loss of a key: nothing could renew the
+ * certificates.
+ */
 const isSwitchHeld = (o: ObservedCertificates, { issuer }: CAState): boolean =>
   issuer !== undefined && isRotationStepHeld(o, switchDeadline(o));
 
@@ -115,8 +126,9 @@ const isRotationRequested = ({ rotationAskedAt = 0 }: ObservedCertificates, { is
   issuer !== undefined && createdAt(issuer) < rotationAskedAt;
 
 /**
- * Whether applications have had time to load the next CA, which they get in the Secret with their certificate. Many read it only when they start. So they have
- * as long as a certificate is valid, but not when a key is lost, or possibly stolen. Both sides change together, because members restart for each change.
+ * Whether applications have had time to load the next CA, which they get in the Secret with their certificate. Many
+ * read it only when they start. So they have as long as a certificate is valid, but not when a key is lost, or possibly
+ * stolen. Both sides change together, because members restart for each change.
  */
 function isNextAuthorityDistributed(o: ObservedCertificates, side: TlsSide): boolean {
   const { issuer, next, former } = o.authorities[side];
@@ -127,13 +139,19 @@ function isNextAuthorityDistributed(o: ObservedCertificates, side: TlsSide): boo
   return isInClientBundle(o, side, next) && o.now - createdAt(next) >= waitMs;
 }
 
-/** Whether applications have had time to reload their Secrets and, for client TLS, the CA bundle in the client Secret has the next CA. */
+/**
+ * Whether applications have had time to reload their Secrets and, for client TLS, the CA bundle in the client Secret
+ * has the next CA.
+ */
 const isInClientBundle = (o: ObservedCertificates, side: TlsSide, next: CertificateFacts): boolean =>
   haveClientsReloaded(o) &&
   (side === 'peer' ||
     parseCertificateBundle(o.leaves.client?.bundle ?? '').some(({ digest }) => digest === next.digest));
 
-/** Whether peer or client TLS still uses a former CA after its planned trust period. Both drop their former CAs together, or members would restart twice. */
+/**
+ * Whether peer or client TLS still uses a former CA after its planned trust period. Both drop their former CAs
+ * together, or members would restart twice.
+ */
 const isAnyFormerInUse = (o: ObservedCertificates): boolean =>
   sidesInUse(o.cluster).some((side) => {
     const { former, formerUntil = 0 } = o.authorities[side];
@@ -141,8 +159,8 @@ const isAnyFormerInUse = (o: ObservedCertificates): boolean =>
   });
 
 /**
- * Whether anybody possibly still uses a certificate of a former CA. Kubelets and applications read a new one a while after it was written. What members show is
- * also probed.
+ * Whether anybody possibly still uses a certificate of a former CA. Kubelets and applications read a new one a while
+ * after it was written. What members show is also probed.
  */
 function isFormerInUse(o: ObservedCertificates, side: TlsSide): boolean {
   const { former } = o.authorities[side];
@@ -167,7 +185,9 @@ function trustBundleOf({ authorities, trustedCAs }: ObservedCertificates, side: 
   return trustedCAs === undefined ? undefined : authorities.client.bundle + trustedCAs;
 }
 
-/** The next step for one leaf certificate: renews it, restores its deleted Secret, or updates the CA bundle beside it. */
+/**
+ * The next step for one leaf certificate: renews it, restores its deleted Secret, or updates the CA bundle beside it.
+ */
 function leafSteps(o: ObservedCertificates, leaf: DesiredLeafSecret): readonly CertificateStep[] {
   const due = leaf.name === 'server' ? withTrial(o, nextServerCertificateStep) : issueIfDue(o, leaf);
   if (due !== undefined && due.kind !== 'BeginTrial') return [due];
@@ -180,13 +200,18 @@ function leafSteps(o: ObservedCertificates, leaf: DesiredLeafSecret): readonly C
 const hasBundle = (o: ObservedCertificates, leaf: DesiredLeafSecret, found: ObservedLeaf | undefined): boolean =>
   found === undefined || (found.bundle === caBundleForLeaf(o, leaf) && hasRevocationList(o, leaf, found));
 
-/** The step that gives members their next server certificate. Undefined: they keep the one that they show their clients. */
+/**
+ * The step that gives members their next server certificate. Undefined: they keep the one that they show their clients.
+ */
 export function nextServerCertificateStep(o: ObservedCertificates): NextPairStep | undefined {
   const leaf = serverLeaf(o);
   return isExternallyIssued(o, leaf) ? copyIfDue(o, leaf) : issueIfDue(o, leaf);
 }
 
-/** Whether a deleted certificate must be written again because its CA is lost too. Until the next CA is trusted, no Pod could start without it. */
+/**
+ * Whether a deleted certificate must be written again because its CA is lost too. Until the next CA is trusted, no Pod
+ * could start without it.
+ */
 const isLostWithCA = (o: ObservedCertificates, leaf: DesiredLeafSecret): boolean =>
   !isExternallyIssued(o, leaf) && o.authorities[leaf.side].issuer === undefined && o.lost.includes(leaf.name);
 
@@ -205,8 +230,8 @@ function issueIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairS
 }
 
 /**
- * The subject of the former CA that issued the server certificate, while members should keep that certificate. Otherwise undefined.
- * They keep it for as long as possible, since many applications read CAs only when they start.
+ * The subject of the former CA that issued the server certificate, while members should keep that certificate.
+ * Otherwise undefined. They keep it for as long as possible, since many applications read CAs only when they start.
  */
 function formerIssuer(o: ObservedCertificates): string | undefined {
   const { client } = o.authorities;
@@ -224,15 +249,18 @@ const hasRevocationList = (
   found: ObservedLeaf,
 ): boolean => name !== 'server' || revocationList === undefined || found.revocationList === revocationList;
 
-/** When the next wait for kubelets and applications to read a Secret ends, if there is one; milliseconds since the epoch. */
+/**
+ * When the next wait for kubelets and applications to read a Secret ends, if there is one; milliseconds since the
+ * epoch.
+ */
 export function nextPropagationEndOf(o: ObservedCertificates): number | undefined {
   const { peer, client } = o.authorities;
   return nextPropagationEnd(o, [peer.next, client.next].filter((next) => next !== undefined).map(createdAt));
 }
 
 /**
- * The step that copies the server certificate of cert-manager or the user to the members' Secret, once clients know its CA.
- * At once if the current one is missing or has expired: it is of no use to clients.
+ * The step that copies the server certificate of cert-manager or the user to the members' Secret, once clients know its
+ * CA. At once if the current one is missing or has expired: it is of no use to clients.
  */
 function copyIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairStep | undefined {
   const { now, issued, leaves } = o;
@@ -263,13 +291,16 @@ export function caBundleForLeaf(o: ObservedCertificates, { side }: DesiredLeafSe
   );
 }
 
-/** Whether the trust ConfigMap has no CA for this side (peer or client TLS), so that no member uses its certificates yet. */
+/**
+ * Whether the trust ConfigMap has no CA for this side (peer or client TLS), so that no member uses its certificates
+ * yet.
+ */
 const isUnpublished = ({ published }: ObservedCertificates, side: TlsSide): boolean =>
   (published?.bundles[side] ?? '') === '';
 
 /**
- * Whether a newly enabled side (peer or client TLS) still lacks a certificate. If it were published, members would restart, and wait for a certificate that
- * does not exist.
+ * Whether a newly enabled side (peer or client TLS) still lacks a certificate. If it were published, members would
+ * restart, and wait for a certificate that does not exist.
  */
 const isIncomplete = (o: ObservedCertificates, side: TlsSide): boolean =>
   isUnpublished(o, side) &&
@@ -284,11 +315,17 @@ const nothingPublished: PublishedTrust = {
   notice: undefined,
 };
 
-/** Whether members still serve another certificate than the latest from cert-manager or the user. Its root CA has another name than the CA that issued it. */
+/**
+ * Whether members still serve another certificate than the latest from cert-manager or the user. Its root CA has
+ * another name than the CA that issued it.
+ */
 const keepsFormerCertificate = (o: ObservedCertificates): boolean =>
   isExternallyIssued(o, { name: 'server' }) && o.issued?.certificate?.digest !== o.leaves.server?.certificate?.digest;
 
-/** The step that updates the trust ConfigMap, if needed. Problems are published also while there is no certificate: often they are the cause. */
+/**
+ * The step that updates the trust ConfigMap, if needed. Problems are published also while there is no certificate:
+ * often they are the cause.
+ */
 function publishSteps(o: ObservedCertificates, sides: readonly TlsSide[]): readonly CertificateStep[] {
   return publishIfChanged(o, publishable(o, sides) ?? o.published);
 }
@@ -330,7 +367,10 @@ function publishedServerNames(o: ObservedCertificates, clientBundle: string): Pi
   return serverNames && clientBundle !== '' && hasCustomAddresses(o.cluster.spec) ? { serverNames } : {};
 }
 
-/** When the oldest trusted CA was created. While members have other CAs than they are to trust, the earlier answer stays. */
+/**
+ * When the oldest trusted CA was created. While members have other CAs than they are to trust, the earlier answer
+ * stays.
+ */
 function trustingSince(o: ObservedCertificates, sides: readonly TlsSide[]): string | undefined {
   const wanted = (side: TlsSide) => parseCertificateBundle(trustBundleOf(o, side) ?? '').map(({ digest }) => digest);
   const isCurrent = sides.every((side) => o.trusted[side].every((digests) => deepEqual(digests, wanted(side))));
@@ -342,7 +382,10 @@ function trustingSince(o: ObservedCertificates, sides: readonly TlsSide[]): stri
   return trusted.length === 0 ? undefined : rfc3339(Math.min(...trusted.map(createdAt)));
 }
 
-/** The earliest expiry of a certificate or CA. The next renewal is before that, so only a certificate that cannot be renewed ever gets there. */
+/**
+ * The earliest expiry of a certificate or CA. The next renewal is before that, so only a certificate that cannot be
+ * renewed ever gets there.
+ */
 function firstExpiry(o: ObservedCertificates, sides: readonly TlsSide[]): string | undefined {
   const leaves = leavesInUse(o).flatMap(({ name }) => expiryOf(o.leaves[name]));
   const authorities = sides.flatMap((side) => o.authorities[side].issuer?.endsAt ?? []);

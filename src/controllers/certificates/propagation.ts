@@ -1,5 +1,7 @@
-// Whether applications have read what the operator last wrote for them. The Secrets of EtcdUsers follow the Secret in `status.tls.clientSecret`.
-// Danger avoided: members show a certificate of a CA that an application does not know, or forget the CA of its certificate. Pure.
+// Whether applications have read what the operator last wrote for them. The Secrets of EtcdUsers follow the Secret in
+// `status.tls.clientSecret`.
+// Danger avoided: members show a certificate of a CA that an application does not know, or forget the CA of its
+// certificate. Pure.
 import { resolveUserAccess, clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
@@ -12,10 +14,16 @@ import type { ObservedCertificates, UserSecretState } from './observed.ts';
 /** The time within which kubelets and applications are assumed to read a changed Secret. */
 export const secretPropagationMs = 600_000;
 
-/** The longest wait for the Secrets of EtcdUsers. A tenant can keep the operator from its Secret, and that must not keep a stolen CA trusted. */
+/**
+ * The longest wait for the Secrets of EtcdUsers. A tenant can keep the operator from its Secret, and that must not keep
+ * a stolen CA trusted.
+ */
 const maxUserWaitMs = 6 * 3_600_000;
 
-/** The state of each EtcdUser's Secret, by its status, because a tenant can edit the Secret. A user that has lost its delegation does not count. */
+/**
+ * The state of each EtcdUser's Secret, by its status, because a tenant can edit the Secret. A user that has lost its
+ * delegation does not count.
+ */
 export const userSecretStatesOf = (cluster: EtcdCluster, all: readonly EtcdUser[]): readonly UserSecretState[] =>
   all
     .filter((user) =>
@@ -48,7 +56,10 @@ export function haveClientsReloaded({
   );
 }
 
-/** When the next wait for a Secret to be read ends, if there is one; milliseconds since the epoch. `nextAt`: when the next CAs were created. */
+/**
+ * When the next wait for a Secret to be read ends, if there is one; milliseconds since the epoch. `nextAt`: when the
+ * next CAs were created.
+ */
 export function nextPropagationEnd(
   { now, leaves, users = [] }: ObservedCertificates,
   nextAt: readonly number[],

@@ -8,7 +8,10 @@ import { configMapKind, secretKind, type ConfigMap, type KubeObject, type Secret
 import { parsePublishedTrust, type StoredCertificates } from './stored.ts';
 import { certificateUsers, userLeaf, wantedLeaves, type LeafName } from './wanted.ts';
 
-/** Reads a cluster's CA and leaf Secrets and its trust ConfigMap. `taken`: objects of others that have one of these names. */
+/**
+ * Reads a cluster's CA and leaf Secrets and its trust ConfigMap. `taken`: objects of others that have one of these
+ * names.
+ */
 export async function readStoredCertificates(
   kube: Kube,
   cluster: EtcdCluster,
@@ -63,6 +66,9 @@ async function readFormerUserLeaves(
   return found.flat();
 }
 
-/** Whether the operator made this object for a cluster of this name. Not by UID: an earlier such cluster left the CA together with its PVCs. */
+/**
+ * Whether the operator made this object for a cluster of this name. Not by UID: an earlier such cluster left the CA
+ * together with its PVCs.
+ */
 export const isManagedForCluster = (cluster: string, { metadata }: KubeObject): boolean =>
   metadata?.labels?.[labels.managedBy] === 'etcd-operator' && metadata.labels[labels.cluster] === cluster;

@@ -5,7 +5,10 @@ import type { ConfigMap } from '../../kube/objects.ts';
 import type { ObservedCertificates } from './observed.ts';
 import { isOwnedBy, parseCertificateProblems, parsePublishedTrust, certificateRefusalOf } from './stored.ts';
 
-/** Reads the published CAs and the reported certificate problems from a cluster's trust ConfigMap. Ignores one that the cluster does not own. */
+/**
+ * Reads the published CAs and the reported certificate problems from a cluster's trust ConfigMap. Ignores one that the
+ * cluster does not own.
+ */
 export function parseTrustConfigMap(
   cluster: EtcdCluster,
   trust: ConfigMap | undefined,

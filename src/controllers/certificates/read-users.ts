@@ -1,4 +1,5 @@
-// Reads the EtcdUsers of a cluster, but only while a change of its CAs waits for them, or a new user needs a free name: there can be hundreds.
+// Reads the EtcdUsers of a cluster, but only while a change of its CAs waits for them, or a new user needs a free name:
+// there can be hundreds.
 import { usernamesOf } from '../../crd/helpers/accounts.ts';
 import { grantsConfigMapName, readGrants } from '../../crd/helpers/grants.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
@@ -11,7 +12,10 @@ import type { ObservedCertificates } from './observed.ts';
 import { userSecretStatesOf } from './propagation.ts';
 import { certificateUsers, userLeaf } from './wanted.ts';
 
-/** Adds the state of the EtcdUsers' Secrets while the CAs change. An operator that is not allowed to list them has written no Secret for them. */
+/**
+ * Adds the state of the EtcdUsers' Secrets while the CAs change. An operator that is not allowed to list them has
+ * written no Secret for them.
+ */
 export async function withUserSecrets(
   { kube, ...scopes }: UserScopes & { readonly kube: Kube },
   seen: ObservedCertificates,
@@ -26,8 +30,9 @@ export async function withUserSecrets(
 }
 
 /**
- * Marks as withheld the missing client certificates of `spec.auth.users` whose user name an EtcdUser holds, so that they are not issued.
- * The first holder keeps a name. So a certificate that exists is renewed, and only a new one needs a read of the grants ConfigMap.
+ * Marks as withheld the missing client certificates of `spec.auth.users` whose user name an EtcdUser holds, so that
+ * they are not issued. The first holder keeps a name. So a certificate that exists is renewed, and only a new one needs
+ * a read of the grants ConfigMap.
  */
 async function withWithheldLeaves(kube: Kube, o: ObservedCertificates): Promise<ObservedCertificates> {
   const { namespace = '', name = '' } = o.cluster.metadata ?? {};
@@ -41,7 +46,10 @@ async function withWithheldLeaves(kube: Kube, o: ObservedCertificates): Promise<
   return { ...o, withheld: missing.filter(({ commonName }) => held.includes(commonName)).map((leaf) => leaf.name) };
 }
 
-/** Whether the client CAs are about to change: a next CA exists, a former one is due for removal, or another issuer has a new certificate. */
+/**
+ * Whether the client CAs are about to change: a next CA exists, a former one is due for removal, or another issuer has
+ * a new certificate.
+ */
 function isAuthorityChanging({ now, authorities, issued, leaves }: ObservedCertificates): boolean {
   const { next, former, formerUntil = 0 } = authorities.client;
   const isCopyDue = issued !== undefined && issued.files !== leaves.server?.files;

@@ -1,5 +1,6 @@
-// One reconcile of the certificates of a cluster: observe → plan → act. The ConfigMap that it publishes is the report: the cluster controller puts it into the
-// status. So this controller has no status to write, and does not use `runReconcile`.
+// One reconcile of the certificates of a cluster: observe → plan → act. The ConfigMap that it publishes is the report:
+// the cluster controller puts it into the status. So this controller has no status to write, and does not use
+// `runReconcile`.
 import { etcdClusters } from '../../crd/kinds.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { dispositionOf, isTerminatingNamespaceError, isKubeRejection } from '../../errors.ts';
@@ -22,11 +23,14 @@ import type { TlsSide } from './wanted.ts';
 export type CertificatePorts = ReconcilePorts<CertificateSources>;
 
 /**
- * Time between idle reconciles of certificates. Certificates are renewed weeks before they expire, but a person can change or delete a Secret, and no watch
- * tells.
+ * Time between idle reconciles of certificates. Certificates are renewed weeks before they expire, but a person can
+ * change or delete a Secret, and no watch tells.
  */
 const idleRequeueMs = 300_000;
-/** Time between reconciles of certificates with a revocation list or a problem: a revoked client must not connect for long, and time ends some problems. */
+/**
+ * Time between reconciles of certificates with a revocation list or a problem: a revoked client must not connect for
+ * long, and time ends some problems.
+ */
 const shortRequeueMs = 60_000;
 /** Poll interval for the user's TLS Secrets while a certificate has a problem: somebody corrects the Secret now. */
 const problemPollMs = 10_000;
@@ -35,7 +39,10 @@ const userSecretPollMs = 30_000;
 /** Poll interval during a certificate canary. A member that tries a bad certificate refuses clients for this long. */
 const trialPollMs = 1_000;
 
-/** Reconciles the cluster `namespace/name`. A throw makes the queue back off. Resolves to the Secrets to poll until the next full reconcile. */
+/**
+ * Reconciles the cluster `namespace/name`. A throw makes the queue back off. Resolves to the Secrets to poll until the
+ * next full reconcile.
+ */
 export async function reconcileCertificates(ports: CertificatePorts, key: string): Promise<SecretPoll | undefined> {
   const { namespace, name } = splitKey(key);
   const seen = await observeCertificates(ports.sources, { namespace, name }).catch((error: unknown) =>
@@ -74,7 +81,10 @@ function scheduleIdleReconcile(
   return { given, until, everyMs: hasProblem ? problemPollMs : userSecretPollMs };
 }
 
-/** The delay until the next TLS probe of the members: during a certificate canary, and while no probed member answers. Otherwise undefined. */
+/**
+ * The delay until the next TLS probe of the members: during a certificate canary, and while no probed member answers.
+ * Otherwise undefined.
+ */
 function nextMemberProbeMs({ trial, members }: ObservedCertificates): number | undefined {
   if (trial !== undefined) return trialPollMs;
   return members.length > 0 && members.every(({ connection }) => connection.kind !== 'Answered')
@@ -82,7 +92,10 @@ function nextMemberProbeMs({ trial, members }: ObservedCertificates): number | u
     : undefined;
 }
 
-/** Reports a refusal in an Event and, through the ConfigMap, in the status; then rethrows. Without access to Secrets, certificates expire one day. */
+/**
+ * Reports a refusal in an Event and, through the ConfigMap, in the status; then rethrows. Without access to Secrets,
+ * certificates expire one day.
+ */
 async function reportRefusal(
   { sources, kube, onNews }: CertificatePorts,
   at: Required<Name>,
@@ -105,7 +118,10 @@ async function reportRefusal(
   throw error;
 }
 
-/** Matches the text before "exceeded quota" in a Kubernetes error. It is cut off, so that the name and numbers of the ResourceQuota fit into a message. */
+/**
+ * Matches the text before "exceeded quota" in a Kubernetes error. It is cut off, so that the name and numbers of the
+ * ResourceQuota fit into a message.
+ */
 const textBeforeQuota = /^.*?(?=exceeded quota)/;
 
 /** The namespace and name of the ConfigMap that publishes a cluster's trusted CAs. */

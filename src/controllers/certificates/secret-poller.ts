@@ -1,4 +1,5 @@
-// The operator is not allowed to watch Secrets. So between two full reconciles it polls those that the spec names, and nothing else.
+// The operator is not allowed to watch Secrets. So between two full reconciles it polls those that the spec names, and
+// nothing else.
 import { orAbsent } from '../../kube/absent.ts';
 import { secretKind } from '../../kube/objects.ts';
 import { namespaceOfKey } from '../../values/object-key.ts';

@@ -1,4 +1,5 @@
-// The Secrets and the ConfigMap with certificates, as Kubernetes stores them. Keys stay in `StoredCertificates`, which is never logged.
+// The Secrets and the ConfigMap with certificates, as Kubernetes stores them. Keys stay in `StoredCertificates`, which
+// is never logged.
 import { parseRotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
@@ -18,7 +19,10 @@ import type { ObservedAuthority, ObservedLeaf, OwnerIdentity, PublishedTrust } f
 import type { CertManagerCertificate } from './cert-manager.ts';
 import type { LeafName, TlsSide } from './wanted.ts';
 
-/** The raw Kubernetes objects of a cluster's CAs and certificates, with their private keys, by what they are for. Absent where there is no Secret. */
+/**
+ * The raw Kubernetes objects of a cluster's CAs and certificates, with their private keys, by what they are for. Absent
+ * where there is no Secret.
+ */
 export interface StoredCertificates {
   readonly authorities: Readonly<Partial<Record<TlsSide, Secret>>>;
   readonly leaves: Readonly<Partial<Record<LeafName, Secret>>>;
@@ -44,7 +48,10 @@ export interface AuthoritiesInUse {
   readonly issuer: string | undefined;
 }
 
-/** Reads the state of a CA from its Secret. If that is lost, damaged or changed, members still need the CAs that are in use. */
+/**
+ * Reads the state of a CA from its Secret. If that is lost, damaged or changed, members still need the CAs that are in
+ * use.
+ */
 export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesInUse): ObservedAuthority {
   const { metadata, data } = secret ?? {};
   const [issuer, next] = [keyPairOf(data, 'tls'), keyPairOf(data, 'next')].map(certificateOfPair);
@@ -98,7 +105,9 @@ export const ownerIdentityOf = (
   uid: object.metadata?.uid ?? '',
 });
 
-/** Whether this very cluster owns the object. Kubernetes is about to delete what an earlier cluster with this name left. */
+/**
+ * Whether this very cluster owns the object. Kubernetes is about to delete what an earlier cluster with this name left.
+ */
 export const isOwnedBy = (cluster: EtcdCluster, { metadata }: KubeObject): boolean =>
   metadata?.ownerReferences?.some(({ uid }) => uid === cluster.metadata?.uid) === true;
 

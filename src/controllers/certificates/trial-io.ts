@@ -1,6 +1,7 @@
-// The reads and writes of a certificate trial (canary). The Secret of the trial is its only record, and belongs to the Pod of the member.
-// Pods of the operator 0.1.0 mount only the Secret of all members. Then that one gets the certificate, only the kubelet of one member hears of it at once, and
-// the Secret of the trial keeps the former certificate for a rollback.
+// The reads and writes of a certificate trial (canary). The Secret of the trial is its only record, and belongs to the
+// Pod of the member. Pods of the operator 0.1.0 mount only the Secret of all members. Then that one gets the
+// certificate, only the kubelet of one member hears of it at once, and the Secret of the trial keeps the former
+// certificate for a rollback.
 import { annotations } from '../../crd/labels.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { Bug, KubeError } from '../../errors.ts';
@@ -52,7 +53,10 @@ export async function readTrial(
   return found.flat()[0];
 }
 
-/** The leaf certificates, with the server certificate from before a canary: that counts as the members' until the canary has passed. */
+/**
+ * The leaf certificates, with the server certificate from before a canary: that counts as the members' until the canary
+ * has passed.
+ */
 export function leavesBeforeTrial(
   leaves: StoredCertificates['leaves'],
   trial: StoredCertificates['trial'],
@@ -91,7 +95,10 @@ function parseFailedTrial(note = ''): FailedCertificateTrial | undefined {
 const formatFailedTrial = ({ at: time, of, member, why }: FailedCertificateTrial): string =>
   [rfc3339(time), of, member, why].join(' ');
 
-/** Tests a new TLS connection to each member. While one member tries a new certificate as a canary, tests only that member. */
+/**
+ * Tests a new TLS connection to each member. While one member tries a new certificate as a canary, tests only that
+ * member.
+ */
 export function probeMembersTls(
   connect: OpenFreshConnection,
   { observed, stored }: CertificateState,
@@ -119,7 +126,10 @@ export function probeMembersTls(
   );
 }
 
-/** What a member's Pod tells for a certificate canary: whether it can try alone, when its certificate changed, and whether it has crashed. */
+/**
+ * What a member's Pod tells for a certificate canary: whether it can try alone, when its certificate changed, and
+ * whether it has crashed.
+ */
 function factsOf(cluster: string, pod: Pod): Omit<MemberTlsProbe, 'connection'> {
   const { creationTimestamp = '', annotations: notes = {} } = { ...pod.metadata };
   const times = [creationTimestamp, notes[annotations.certificateChangedAt] ?? ''];
@@ -203,7 +213,10 @@ async function removeTrial(kube: Kube, { observed, stored: { trial, members } }:
   await triggerKubeletSync(kube, members, observed.now);
 }
 
-/** Annotates the Pods, so that their kubelets refresh the mounted Secrets now. Only saves time: each does so about once a minute. So errors are ignored. */
+/**
+ * Annotates the Pods, so that their kubelets refresh the mounted Secrets now. Only saves time: each does so about once
+ * a minute. So errors are ignored.
+ */
 export async function triggerKubeletSync(kube: Kube, members: readonly Pod[], now: number): Promise<void> {
   const notes = { [annotations.certificateChangedAt]: new Date(now).toISOString() };
   for (const pod of members) {

@@ -1,4 +1,5 @@
-// One member tries the next certificate for clients, and must answer a new connection with it. Only then all members get it. Pure.
+// One member tries the next certificate for clients, and must answer a new connection with it. Only then all members
+// get it. Pure.
 // Danger avoided: a certificate that passes our checks and fails in etcd locks out all clients at once.
 // Why so: docs/decisions/0015-certificates.md
 import type { CertificateFacts } from '../../pki/certificate.ts';
@@ -26,7 +27,10 @@ const kubeletSyncMs = 90_000;
 const trialTimeoutMs = 2 * kubeletSyncMs;
 const hourMs = 3_600_000;
 
-/** Puts a canary on one member before the step that changes the members' certificate. `dueIn`: that step for an observation, or undefined if none is due. */
+/**
+ * Puts a canary on one member before the step that changes the members' certificate. `dueIn`: that step for an
+ * observation, or undefined if none is due.
+ */
 export function withTrial<D>(
   o: ObservedCertificates,
   dueIn: (o: ObservedCertificates) => D | undefined,
@@ -39,11 +43,17 @@ export function withTrial<D>(
   return isWanted ? evaluateTrial(o, trial) : { kind: 'EndTrial', member };
 }
 
-/** Moves the step that starts a certificate canary to the end. A quota can refuse its Secret, which ends the reconcile and must not stop other certificates. */
+/**
+ * Moves the step that starts a certificate canary to the end. A quota can refuse its Secret, which ends the reconcile
+ * and must not stop other certificates.
+ */
 export const sortTrialsLast = <S extends { readonly kind: string }>(steps: readonly S[]): readonly S[] =>
   steps.toSorted((a, b) => Number(a.kind === 'BeginTrial') - Number(b.kind === 'BeginTrial'));
 
-/** The step for a due server certificate: a canary, or `due` itself if none is needed. Undefined: it waits for a member, or for a retry. */
+/**
+ * The step for a due server certificate: a canary, or `due` itself if none is needed. Undefined: it waits for a member,
+ * or for a retry.
+ */
 function beginTrialIfNeeded<D>(o: ObservedCertificates, due: D): D | CertificateTrialStep<D> | undefined {
   const shown = o.leaves.server?.certificate;
   if (shown === undefined || shown.endsAt <= o.now) return due;
@@ -55,8 +65,9 @@ function beginTrialIfNeeded<D>(o: ObservedCertificates, due: D): D | Certificate
 }
 
 /**
- * Whether all members get the next certificate without a canary. Members that are slow, restart or hibernate serve clients again with the certificate that they
- * have. So one of another issuer waits for them. The operator's own are all alike.
+ * Whether all members get the next certificate without a canary. Members that are slow, restart or hibernate serve
+ * clients again with the certificate that they have. So one of another issuer waits for them. The operator's own are
+ * all alike.
  */
 function needsNoTrial(o: ObservedCertificates, shown: CertificateFacts): boolean {
   if (isAboutToExpire(shown, o.now)) return true;
@@ -65,8 +76,9 @@ function needsNoTrial(o: ObservedCertificates, shown: CertificateFacts): boolean
 }
 
 /**
- * Whether most members crash or fail TLS with their current certificate, or the cluster has neither member Pods nor PVCs.
- * A member whose certificate has just changed does not count: until its kubelet has renewed the files, it can fail with a canary certificate.
+ * Whether most members crash or fail TLS with their current certificate, or the cluster has neither member Pods nor
+ * PVCs. A member whose certificate has just changed does not count: until its kubelet has renewed the files, it can
+ * fail with a canary certificate.
  */
 function isCurrentCertificateUseless({ members, owners, now }: ObservedCertificates): boolean {
   if (members.length === 0) return !owners.some(({ kind }) => kind === 'PersistentVolumeClaim');
@@ -74,11 +86,17 @@ function isCurrentCertificateUseless({ members, owners, now }: ObservedCertifica
   return 2 * failing.filter(({ changedAt }) => Math.abs(now - changedAt) >= kubeletSyncMs).length > members.length;
 }
 
-/** Whether the server certificate expires too soon to wait for canaries that never begin, for example because a quota refuses their Secret. */
+/**
+ * Whether the server certificate expires too soon to wait for canaries that never begin, for example because a quota
+ * refuses their Secret.
+ */
 const isAboutToExpire = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
   endsAt - now < Math.min(hourMs, (endsAt - startsAt) / 10);
 
-/** Chooses the canary member for a new server certificate. The choice rotates with time, so that one kubelet that hangs stops no renewal. */
+/**
+ * Chooses the canary member for a new server certificate. The choice rotates with time, so that one kubelet that hangs
+ * stops no renewal.
+ */
 function chooseTrialMember({ members, now }: ObservedCertificates): MemberTlsProbe | undefined {
   const answering = members.filter(({ connection }) => connection.kind === 'Answered');
   const best = answering.some(({ canTryAlone }) => canTryAlone) ? answering.filter((m) => m.canTryAlone) : answering;
@@ -105,13 +123,17 @@ function evaluateTrial(
 /** The TLS probe result of a member that has not answered. */
 const unansweredProbe = { kind: 'Silent' } as const;
 
-/** Whether a canary that timed out passes anyway: members have no certificate, or its renewal is overdue and no canary of the next has failed. */
+/**
+ * Whether a canary that timed out passes anyway: members have no certificate, or its renewal is overdue and no canary
+ * of the next has failed.
+ */
 const isUrgent = (o: ObservedCertificates, shown: CertificateFacts | undefined): boolean =>
   shown === undefined || (isRenewalOverdue(shown, o.now) && failedTrialOf(o) === undefined);
 
 /**
  * A stable ID of the server certificate that is to be rolled out next.
- * The operator issues another one for each canary attempt, but from the same CA and with the same names, so these form the ID.
+ * The operator issues another one for each canary attempt, but from the same CA and with the same names, so these form
+ * the ID.
  */
 const nextCertificateId = ({ issued, authorities, cluster, domain }: ObservedCertificates): string =>
   issued?.files ?? hash([authorities.client.issuer?.digest, serverLeaf({ cluster, domain }).names]);

@@ -1,4 +1,5 @@
-// Reads the TLS material that others provide: the certificate of the members, more CAs for clients, and a certificate revocation list.
+// Reads the TLS material that others provide: the certificate of the members, more CAs for clients, and a certificate
+// revocation list.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations } from '../../crd/labels.ts';
 import { isSecretName } from '../../crd/schema/patterns.ts';
@@ -18,9 +19,14 @@ import { joinPemBundles } from './stored.ts';
 
 /** The parsed contents of the Secrets that `spec.tls.client` names, and their problems. */
 export interface UserProvidedTls {
-  /** With another issuer than the operator. What the operator has parsed of the Secret. Absent until that is a usable certificate. */
+  /**
+   * With another issuer than the operator. What the operator has parsed of the Secret. Absent until that is a usable
+   * certificate.
+   */
   readonly issued?: Secret;
-  /** Clients need no time to read its CA: those that accept the certificate of the members accept it too, or none does. */
+  /**
+   * Clients need no time to read its CA: those that accept the certificate of the members accept it too, or none does.
+   */
   readonly locksNobodyOut?: boolean;
   /** cert-manager is about to write its Secret. */
   readonly isAwaited?: boolean;
@@ -55,7 +61,9 @@ export interface TlsValidationContext {
   readonly request: CertManagerCertificate | undefined;
 }
 
-/** Reads and validates the Secrets that `spec.tls.client` names: server certificate, trusted CAs and revocation list. */
+/**
+ * Reads and validates the Secrets that `spec.tls.client` names: server certificate, trusted CAs and revocation list.
+ */
 export async function readUserProvidedTls(
   kube: Kube,
   context: TlsValidationContext,
@@ -150,8 +158,9 @@ const isRejectedByClients = (shown: SecretData, now: number): boolean =>
   'why' in readServerFiles(filesIn(shown), { now, names: [], known: '' });
 
 /**
- * The DNS names that a new server certificate from cert-manager or the user must have: the client Service's `.svc` name, which the operator verifies.
- * Also its full name, which applications take from `status.endpoint`, while the current certificate has it and is not overdue for renewal.
+ * The DNS names that a new server certificate from cert-manager or the user must have: the client Service's `.svc`
+ * name, which the operator verifies. Also its full name, which applications take from `status.endpoint`, while the
+ * current certificate has it and is not overdue for renewal.
  */
 function requiredNames({ cluster: { metadata }, domain, shown, now }: TlsValidationContext): readonly string[] {
   const service = `${metadata?.name ?? ''}-client.${metadata?.namespace ?? ''}.svc`;
@@ -198,7 +207,10 @@ async function readTrustedCAs(
 
 const kibibyte = 1024;
 
-/** The bytes that trusted CAs can take. They are annotations of the Pod, which can have 256 KiB together. Ours, and those of other tools, need some. */
+/**
+ * The bytes that trusted CAs can take. They are annotations of the Pod, which can have 256 KiB together. Ours, and
+ * those of other tools, need some.
+ */
 function maxTrustedCABytes({ spec: { pod, inheritedMetadata } }: EtcdCluster): number {
   const ofUsers = Object.entries({ ...inheritedMetadata?.annotations, ...pod?.annotations }).flat();
   return Math.max(0, (256 - 12) * kibibyte - Buffer.byteLength(ofUsers.join('')));
@@ -208,7 +220,10 @@ function maxTrustedCABytes({ spec: { pod, inheritedMetadata } }: EtcdCluster): n
 const tooManyCAsMessage = (bytes: number, room: number): string =>
   `The CAs of \`tls.client.trustedCAs\` have ${String(Math.ceil(bytes / kibibyte))} KiB, and a Pod has room for ${String(Math.floor(room / kibibyte))} KiB. List only the CAs that issue certificates for your clients.`;
 
-/** The trusted CAs to use if the published ones fit into no Pod, as the operator 0.1.0 allowed: those of a running member, so that none restarts. */
+/**
+ * The trusted CAs to use if the published ones fit into no Pod, as the operator 0.1.0 allowed: those of a running
+ * member, so that none restarts.
+ */
 function fallbackTrustedCAs(
   { published, pods, own }: TlsValidationContext,
   room: number,

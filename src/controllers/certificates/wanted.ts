@@ -27,12 +27,15 @@ export interface DesiredLeafSecret {
   readonly names: readonly string[];
 }
 
-/** The leaf certificates that a cluster needs: peer, server, operator, client, and one for each user with a certificate. */
+/**
+ * The leaf certificates that a cluster needs: peer, server, operator, client, and one for each user with a certificate.
+ */
 export function wantedLeaves(cluster: EtcdCluster, domain: string): readonly DesiredLeafSecret[] {
   const { name = '', namespace = '' } = cluster.metadata ?? {};
   const inDomain = `${namespace}.svc.${domain}`;
   return [
-    // The first name identifies a member. Members find each other by the names of their Services. Only this cluster trusts the CA.
+    // The first name identifies a member. Members find each other by the names of their Services. Only this cluster
+    // trusts the CA.
     leafOf(name, 'peer', 'peer', [`${name}-peers.${inDomain}`, `*.${inDomain}`]),
     serverLeaf({ cluster, domain }),
     // With users, etcd gives this name all rights.
@@ -70,7 +73,8 @@ export interface ServerNameInputs {
 }
 
 /**
- * The names in the server certificate that a member still advertises in its client URLs. After a change of the spec, that goes on until the member restarts.
+ * The names in the server certificate that a member still advertises in its client URLs. After a change of the spec,
+ * that goes on until the member restarts.
  */
 export function stillAdvertised(pods: readonly Pod[], names: readonly string[] = []): readonly string[] {
   const hosts = pods
@@ -122,7 +126,9 @@ function serverNames(name: string, namespace: string, domain: string): readonly 
   ];
 }
 
-/** The sides (peer, client) that need TLS certificates: as long as the spec asks for them, or a member still has them. */
+/**
+ * The sides (peer, client) that need TLS certificates: as long as the spec asks for them, or a member still has them.
+ */
 export function sidesInUse({ spec: { tls }, status }: Pick<EtcdCluster, 'spec' | 'status'>): readonly TlsSide[] {
   const modes = { peer: [tls?.peer.mode, status?.tls?.peerMode], client: [tls?.client.mode, status?.tls?.clientMode] };
   return tlsSides.filter((side) => modes[side].some((mode) => mode !== undefined && mode !== 'Disabled'));

@@ -1,4 +1,5 @@
-// How a Secret with a certificate is written. A write needs the resourceVersion that was read, so two operators never mix their keys.
+// How a Secret with a certificate is written. A write needs the resourceVersion that was read, so two operators never
+// mix their keys.
 import { annotations } from '../../crd/labels.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { secretKind, type KubeObject, type ObjectMeta, type Secret } from '../../kube/objects.ts';
@@ -10,7 +11,10 @@ import { caBundleForLeaf } from './plan.ts';
 import { certificateMetadataOf, type StoredCertificates } from './stored.ts';
 import type { DesiredLeafSecret } from './wanted.ts';
 
-/** An observation together with the raw Secrets. Only `observed` reaches the plan. The keys in `stored` are for the writes. */
+/**
+ * An observation together with the raw Secrets. Only `observed` reaches the plan. The keys in `stored` are for the
+ * writes.
+ */
 export interface CertificateState {
   readonly observed: ObservedCertificates;
   readonly stored: StoredCertificates;
@@ -43,7 +47,10 @@ export async function writeLeaf(
   return writeSecret(kube, seen.stored.leaves[leaf.name], metadata, data);
 }
 
-/** The `ca.crl` entry of the server Secret. Members always have a list: without the file, etcd would refuse every client. */
+/**
+ * The `ca.crl` entry of the server Secret. Members always have a list: without the file, etcd would refuse every
+ * client.
+ */
 async function revocationListData(
   { observed, stored }: CertificateState,
   { name }: DesiredLeafSecret,

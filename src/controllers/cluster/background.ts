@@ -1,4 +1,5 @@
-// Executes the background act, which runs in addition to the plan. Its failure does not end the reconcile, and changes no condition of the cluster.
+// Executes the background act, which runs in addition to the plan. Its failure does not end the reconcile, and changes
+// no condition of the cluster.
 import { dispositionOf, EtcdError, KubeError } from '../../errors.ts';
 import type { Act } from './gates/rule.ts';
 import type { RefusedStep } from './observed/auth/grants.ts';
@@ -14,7 +15,10 @@ export interface BackgroundOutcome {
   readonly refused?: Omit<RefusedStep, 'at'>;
 }
 
-/** Executes the background steps of a reconcile in order. Stops at the first failure, because later steps record the earlier ones as done. */
+/**
+ * Executes the background steps of a reconcile in order. Stops at the first failure, because later steps record the
+ * earlier ones as done.
+ */
 export async function runBackgroundAct(
   { steps }: Act,
   execute: (step: Step) => Promise<void>,

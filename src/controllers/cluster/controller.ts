@@ -55,7 +55,10 @@ export interface ClusterControllerOptions extends ControllerOptions {
   readonly agents: AgentImageSource;
 }
 
-/** The running controller of EtcdClusters, with access to its observations and to the timers that it hands over to the next replica. */
+/**
+ * The running controller of EtcdClusters, with access to its observations and to the timers that it hands over to the
+ * next replica.
+ */
 export interface ClusterController extends Controller {
   /** The number of clusters in a shard of the namespaces, whichever replica owns it. */
   readonly clustersIn: (share: number) => number;
@@ -67,7 +70,10 @@ export interface ClusterController extends Controller {
   readonly visit: (key: string) => Promise<Observed | undefined>;
 }
 
-/** Retry backoff of a failed reconcile. Shorter than a minute: after a longer gap between two observations all timers restart (assess/timers.ts). */
+/**
+ * Retry backoff of a failed reconcile. Shorter than a minute: after a longer gap between two observations all timers
+ * restart (assess/timers.ts).
+ */
 const backOff: BackOff = { firstMs: 250, maxMs: 30_000 };
 
 export function startClusterController(options: ClusterControllerOptions): ClusterController {
@@ -244,7 +250,10 @@ function createPorts(
   };
 }
 
-/** Adds the concurrency limit for new clusters: reconciles acquire and release slots, and are requeued less often while they wait. */
+/**
+ * Adds the concurrency limit for new clusters: reconciles acquire and release slots, and are requeued less often while
+ * they wait.
+ */
 const withCreationLimit = (ports: Ports, limiter: CreationLimiter, metrics: OperatorMetrics): Ports => ({
   ...ports,
   sources: { ...ports.sources, tryAcquireSlot: (key) => limiter.tryAcquire(key) },
@@ -257,8 +266,9 @@ const withCreationLimit = (ports: Ports, limiter: CreationLimiter, metrics: Oper
 });
 
 /**
- * Wraps an Event recorder to drop the Normal Events of a cluster that is being created while other clusters wait for their turn.
- * Each Event is a write to the etcd of Kubernetes. `status.history` and the log still have each step of a creation.
+ * Wraps an Event recorder to drop the Normal Events of a cluster that is being created while other clusters wait for
+ * their turn. Each Event is a write to the etcd of Kubernetes. `status.history` and the log still have each step of a
+ * creation.
  */
 const withoutCreationEvents = (events: EventRecorder, limiter: CreationLimiter): EventRecorder => ({
   flush: () => events.flush(),
@@ -293,7 +303,9 @@ function clusterKeyOf(object: KubeObject & Partial<Pick<EtcdOperation, 'spec'>>)
   return namespace !== undefined && isName ? joinKey(namespace, cluster) : undefined;
 }
 
-/** The name of the EtcdCluster that a watched object refers to: its own name, `spec.clusterName`, or that of its owner. */
+/**
+ * The name of the EtcdCluster that a watched object refers to: its own name, `spec.clusterName`, or that of its owner.
+ */
 function referencedClusterName({
   kind,
   metadata,

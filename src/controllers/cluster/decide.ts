@@ -6,8 +6,8 @@ import { planBackgroundAct, planCluster, type Plan } from './plan.ts';
 import { internalErrorPlan } from './report/plan.ts';
 
 /**
- * Runs the rules for an EtcdCluster: computes the plan of a reconcile and its background steps, once per observation. A rule that throws is a bug of the
- * operator: the reconcile fails, and the status says so.
+ * Runs the rules for an EtcdCluster: computes the plan of a reconcile and its background steps, once per observation. A
+ * rule that throws is a bug of the operator: the reconcile fails, and the status says so.
  */
 export const decide = memoizeByObject(
   (o: Observed): { readonly decided: Plan; readonly backgroundAct?: Act | undefined; readonly bug?: unknown } => {

@@ -1,4 +1,5 @@
-// Tracks clusters whose status is stale, because Kubernetes denies what the operator needs for them. A metric, Events and /readyz report it instead.
+// Tracks clusters whose status is stale, because Kubernetes denies what the operator needs for them. A metric, Events
+// and /readyz report it instead.
 import { etcdClusters } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import { splitKey } from '../../values/object-key.ts';
@@ -22,8 +23,8 @@ export class InaccessibleClusters {
   }
 
   /**
-   * Reports that the Lease of the cluster's namespace is refused. Without it, the operator writes nothing but an Event. Resolves to whether the cluster
-   * exists.
+   * Reports that the Lease of the cluster's namespace is refused. Without it, the operator writes nothing but an Event.
+   * Resolves to whether the cluster exists.
    */
   async reportRefusedLease(key: string, refusal: Error): Promise<boolean> {
     const { kube, events, metrics } = this.#options;
@@ -41,8 +42,8 @@ export class InaccessibleClusters {
   }
 
   /**
-   * The error for /readyz, if a permission is missing. Not for a refused Lease: the quota of one tenant would make the operator unready, and its
-   * PodDisruptionBudget would block drains.
+   * The error for /readyz, if a permission is missing. Not for a refused Lease: the quota of one tenant would make the
+   * operator unready, and its PodDisruptionBudget would block drains.
    */
   denied(): string | undefined {
     const [key, why] = [...this.#clusters].find(([, denied]) => denied !== undefined) ?? [];

@@ -1,4 +1,5 @@
-// What the operator remembers between reconciles: it saves requests and shows changes. Losing it only delays decisions: timers begin again.
+// What the operator remembers between reconciles: it saves requests and shows changes. Losing it only delays decisions:
+// timers begin again.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import type { KubeError } from '../../errors.ts';
@@ -44,7 +45,10 @@ interface ClusterEntry {
   writtenVersion?: string | undefined;
 }
 
-/** In-memory state of all clusters between reconciles: cached reads, the last observation, timers and failures. Keys are `namespace/name`. */
+/**
+ * In-memory state of all clusters between reconciles: cached reads, the last observation, timers and failures. Keys are
+ * `namespace/name`.
+ */
 export class ClusterMemory {
   readonly #entries = new Map<string, ClusterEntry>();
   readonly #watchesAlive: () => boolean;
@@ -75,8 +79,8 @@ export class ClusterMemory {
   }
 
   /**
-   * Returns the input of the next health probe. Undefined: the cluster is not idle, so a full reconcile is due. A probe counts as an observation that sees
-   * no timer.
+   * Returns the input of the next health probe. Undefined: the cluster is not idle, so a full reconcile is due. A probe
+   * counts as an observation that sees no timer.
    */
   beginHealthProbe(key: string, now: number): HealthProbe | undefined {
     const entry = this.#entries.get(key);
@@ -149,14 +153,20 @@ export class ClusterMemory {
     return [...this.#entries].flatMap(([key, entry]) => (isOn(entry) ? [key] : []));
   }
 
-  /** Reserves memory for this observation. Returns an error if its namespace is over budget, and then drops the last observation too. */
+  /**
+   * Reserves memory for this observation. Returns an error if its namespace is over budget, and then drops the last
+   * observation too.
+   */
   reserveObservation(key: string, observed: Observed): KubeError | undefined {
     const refusal = this.#budget.reserveObservation(key, observed);
     if (refusal !== undefined) Object.assign(this.#entry(key), { observed: undefined, reads: undefined });
     return refusal;
   }
 
-  /** Stores the observation. Returns the addresses of members that the previous observation queried, and this one did not. */
+  /**
+   * Stores the observation. Returns the addresses of members that the previous observation queried, and this one did
+   * not.
+   */
   recordObservation(key: string, { observed, asked }: Observation): readonly string[] {
     const entry = this.#entry(key);
     const before = entry.asked ?? [];
@@ -200,7 +210,10 @@ export class ClusterMemory {
     return this.#entry(key).attempts;
   }
 
-  /** Restarts the timers after a failed observation. `growing` timers continue: a volume that is still too small has been so all the time. */
+  /**
+   * Restarts the timers after a failed observation. `growing` timers continue: a volume that is still too small has
+   * been so all the time.
+   */
   resetTimers(key: string): void {
     const entry = this.#entries.get(key);
     if (entry?.earlier === undefined) return;
@@ -252,13 +265,15 @@ const partialReuseMs = 10_000;
 const hostsOf = (asked: readonly MemberTarget[]): readonly string[] => asked.map(({ host }) => host);
 
 /**
- * Whether the cached reads have unwatched objects that are due again. The operator does not watch volumes, StorageClasses and admission policies. While a
- * decision depends on them, it reads them each minute.
+ * Whether the cached reads have unwatched objects that are due again. The operator does not watch volumes,
+ * StorageClasses and admission policies. While a decision depends on them, it reads them each minute.
  */
 const hasStaleReads = ({ reads, readAt = 0 }: ClusterEntry, now: number): boolean =>
   reads !== undefined &&
   now - readAt >= unwatchedReadsTtlMs &&
   (reads.protection !== undefined || Object.keys({ ...reads.volumes, ...reads.classes }).length > 0);
 
-/** How long reads are cached if they include objects without a watch: volumes, StorageClasses and admission policies. */
+/**
+ * How long reads are cached if they include objects without a watch: volumes, StorageClasses and admission policies.
+ */
 const unwatchedReadsTtlMs = 60_000;

@@ -1,4 +1,5 @@
-// For the debug pages: one observation of a cluster that another replica works on. Whoever asks the holder of the Lease gets an answer.
+// For the debug pages: one observation of a cluster that another replica works on. Whoever asks the holder of the Lease
+// gets an answer.
 import { EtcdError } from '../../errors.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
 import { splitKey } from '../../values/object-key.ts';
@@ -27,7 +28,10 @@ export async function observeWithoutReconciling(
   return observation.observed;
 }
 
-/** An etcd client that rejects HashKV. While members compare their data, they answer no client. Only the replica that works on the cluster decides on that. */
+/**
+ * An etcd client that rejects HashKV. While members compare their data, they answer no client. Only the replica that
+ * works on the cluster decides on that.
+ */
 const withoutHashKV = (etcd: Etcd): Etcd =>
   new Proxy(etcd, {
     get: (_, call: keyof Etcd) =>

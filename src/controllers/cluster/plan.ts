@@ -54,8 +54,8 @@ export interface Settled {
 export const planCluster = (o: Observed): Plan => planWith(rules, o);
 
 /**
- * Plans one reconcile with these rules: the first that returns steps wins. If Kubernetes or etcd has refused those steps, other rules go
- * first: repairs must not wait for them.
+ * Plans one reconcile with these rules: the first that returns steps wins. If Kubernetes or etcd has refused those
+ * steps, other rules go first: repairs must not wait for them.
  */
 export function planWith(rules: readonly StagedRule[], o: Observed): Plan {
   const { act, held, rest } = evaluateRules(rules, o, []);
@@ -70,7 +70,10 @@ interface BackgroundRule extends StagedRule {
   readonly concerns: (o: Observed) => boolean;
 }
 
-/** Rules that run in addition to the plan: their acts show in no condition, and a wait of another rule blocks them only through an unmet need. */
+/**
+ * Rules that run in addition to the plan: their acts show in no condition, and a wait of another rule blocks them only
+ * through an unmet need.
+ */
 export const backgroundRules: readonly BackgroundRule[] = [
   { ...tenantNamespacesRule, needs: [], concerns: (o) => o.networkPolicy !== undefined },
   {
@@ -89,7 +92,10 @@ export function planBackgroundAct(o: Observed, plan: Plan): Act | undefined {
   return rule && evaluateRules([rule], o, evaluateRules(rules, o, [], () => false).held).act;
 }
 
-/** Finds the act of another rule to execute ahead of one that Kubernetes or etcd has refused. An act that yields waits as long as anything is refused. */
+/**
+ * Finds the act of another rule to execute ahead of one that Kubernetes or etcd has refused. An act that yields waits
+ * as long as anything is refused.
+ */
 function actBeforeRefused(
   { act, held, rest }: RuleEvaluation & { readonly act: Act },
   o: Observed,

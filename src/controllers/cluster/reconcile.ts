@@ -1,5 +1,5 @@
-// One reconcile of one cluster: observe → plan → report → act. The operator writes the status before it acts, under the resourceVersion that it
-// has read. If two operators decide the same, one of them gets a Conflict and does not act.
+// One reconcile of one cluster: observe → plan → report → act. The operator writes the status before it acts, under the
+// resourceVersion that it has read. If two operators decide the same, one of them gets a Conflict and does not act.
 import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { natureOf } from '../../crd/reasons.ts';
@@ -55,11 +55,17 @@ export interface Ports {
   readonly onDecision: (cluster: EtcdCluster, status: EtcdClusterStatus, plan: Plan, event: EventContent) => void;
   /** For the metrics: called at every observation, without a status when the EtcdCluster is deleted. */
   readonly onObservation: (key: string, status: EtcdClusterStatus | undefined) => void;
-  /** `denied`: why the operator is not allowed to read the EtcdCluster or to write its status, which is then old. Undefined: it is allowed. */
+  /**
+   * `denied`: why the operator is not allowed to read the EtcdCluster or to write its status, which is then old.
+   * Undefined: it is allowed.
+   */
   readonly onAccess: (key: string, denied: string | undefined) => void;
 }
 
-/** Probes an idle cluster, and runs a full reconcile if it is not idle or has changed. `key` is `namespace/name`. A throw makes the queue back off. */
+/**
+ * Probes an idle cluster, and runs a full reconcile if it is not idle or has changed. `key` is `namespace/name`. A
+ * throw makes the queue back off.
+ */
 export async function reconcileCluster(ports: Ports, key: string): Promise<void> {
   const probe = ports.memory.beginHealthProbe(key, ports.sources.now());
   if (probe !== undefined && (await probeIsUnchanged(ports.sources, probe)))
@@ -67,7 +73,10 @@ export async function reconcileCluster(ports: Ports, key: string): Promise<void>
   return fullReconcile(ports, key);
 }
 
-/** Observes a cluster, plans, writes the status, executes the plan and requeues. An idle cluster gets a health probe instead. */
+/**
+ * Observes a cluster, plans, writes the status, executes the plan and requeues. An idle cluster gets a health probe
+ * instead.
+ */
 async function fullReconcile(ports: Ports, key: string): Promise<void> {
   const observation = enforceMemoryBudget(ports, key, await observeForReconcile(ports, key));
   if (observation === undefined) return forgetCluster(ports, key);
@@ -97,8 +106,8 @@ async function fullReconcile(ports: Ports, key: string): Promise<void> {
 }
 
 /**
- * Executes the steps of the plan, and throws if they repeat too often. If the same steps repeat, something else undoes them. The error makes the queue
- * back off: otherwise the two would write without a pause.
+ * Executes the steps of the plan, and throws if they repeat too often. If the same steps repeat, something else undoes
+ * them. The error makes the queue back off: otherwise the two would write without a pause.
  */
 async function executePlan(
   ports: Ports,
@@ -113,7 +122,10 @@ async function executePlan(
   throw new KubeError('Undone', `${message} Something else undoes this change each time`);
 }
 
-/** Executes the background act, if any. Resolves to the time until the next reconcile. Never zero: something else can undo the act each time. */
+/**
+ * Executes the background act, if any. Resolves to the time until the next reconcile. Never zero: something else can
+ * undo the act each time.
+ */
 async function executeBackgroundAct(
   ports: Ports,
   key: string,
@@ -155,7 +167,10 @@ export async function executeSteps(actors: Actors, o: Observed, steps: readonly 
 /** How many reconciles in a row can execute the same steps before that is an error. */
 const maxConsecutiveRepeats = 5;
 
-/** How often the same steps can run in a minute. More than once in two seconds, because the operator notifies a silent kubelet that often. */
+/**
+ * How often the same steps can run in a minute. More than once in two seconds, because the operator notifies a silent
+ * kubelet that often.
+ */
 const maxRepeatsPerMinute = 40;
 
 /** The result of `observeCluster`: an observation, a denial, `outdated`, or undefined for a deleted cluster. */
@@ -181,15 +196,18 @@ async function observeForReconcile(ports: Ports, key: string): Promise<ObserveRe
   }
 }
 
-/** Whether the EtcdCluster was deleted and created again between two reconciles. Timers and refusals of the deleted one have gone into this observation. */
+/**
+ * Whether the EtcdCluster was deleted and created again between two reconciles. Timers and refusals of the deleted one
+ * have gone into this observation.
+ */
 function isRecreated(remembered: Observed | undefined, observation: ObserveResult): boolean {
   const { last } = asLastObservation(observation);
   return remembered !== undefined && last !== undefined && clusterName(remembered).uid !== clusterName(last).uid;
 }
 
 /**
- * Observes from cached reads, which are good enough for doing nothing. Before an act it reads everything again, and before a step that cannot be undone it
- * uses consistent lists.
+ * Observes from cached reads, which are good enough for doing nothing. Before an act it reads everything again, and
+ * before a step that cannot be undone it uses consistent lists.
  */
 async function observeFreshIfActing(ports: Ports, key: string): Promise<ObserveResult> {
   const at = splitKey(key);
@@ -228,7 +246,10 @@ function enforceMemoryBudget({ memory }: Ports, key: string, seen: ObserveResult
   return denied === undefined ? seen : { cluster: seen.observed.cluster, denied };
 }
 
-/** Writes to the status which permission is missing, or which limit is reached. Then throws, so that the queue backs off. */
+/**
+ * Writes to the status which permission is missing, or which limit is reached. Then throws, so that the queue backs
+ * off.
+ */
 async function reportDenied(ports: Ports, key: string, { cluster, denied }: DeniedObservation): Promise<void> {
   const report = denied.code === 'TooLarge' ? reportTooManyObjects : reportMissingPermission;
   await publishStatus(ports, key, { cluster, ...report(cluster, ports.sources.now(), denied.message) });
@@ -243,14 +264,18 @@ export function forgetCluster(ports: Ports, key: string): void {
 }
 
 /**
- * Closes the connections to terminating or deleted Pods. gRPC would reconnect for ever, and another Pod can get the same address. An open connection also
- * delays the end of etcd by 50 ms. If all members end together, that is enough for two of them to hand leadership to each other, and to wait 7 s.
+ * Closes the connections to terminating or deleted Pods. gRPC would reconnect for ever, and another Pod can get the
+ * same address. An open connection also delays the end of etcd by 50 ms. If all members end together, that is enough
+ * for two of them to hand leadership to each other, and to wait 7 s.
  */
 function closeConnections({ sources }: Ports, addresses: readonly string[]): void {
   for (const address of addresses) sources.etcd.forget(address);
 }
 
-/** Computes and writes the status. Resolves to the observation with the new resourceVersion, which the next write to the EtcdCluster needs. */
+/**
+ * Computes and writes the status. Resolves to the observation with the new resourceVersion, which the next write to the
+ * EtcdCluster needs.
+ */
 async function reportCluster(
   ports: Ports,
   key: string,
@@ -275,8 +300,8 @@ interface StatusReport {
 }
 
 /**
- * Writes the status where it differs, and before every act: the write proves that no other operator has decided meanwhile. Else it throws a
- * Conflict, which ends the reconcile. Resolves to the written cluster.
+ * Writes the status where it differs, and before every act: the write proves that no other operator has decided
+ * meanwhile. Else it throws a Conflict, which ends the reconcile. Resolves to the written cluster.
  */
 async function publishStatus(ports: Ports, key: string, report: StatusReport): Promise<EtcdCluster | undefined> {
   const { cluster, status, decided } = report;
@@ -307,14 +332,17 @@ async function writeStatusRecordingAccess(
   }
 }
 
-/** Marks the cluster as inaccessible after a Forbidden error. Other errors are transient: then the status is only late. */
+/**
+ * Marks the cluster as inaccessible after a Forbidden error. Other errors are transient: then the status is only late.
+ */
 function recordIfForbidden(ports: Ports, key: string, error: unknown): void {
   if (error instanceof KubeError && error.code === 'Forbidden') ports.onAccess(key, error.message);
 }
 
 /**
- * Records a failure, which the next reconcile reports with the plan that caused it, and requeues or rethrows. A stale view shows in the status only if
- * observing again did not help. Refusals of etcd mostly end within seconds, so the operator retries soon instead of backing off.
+ * Records a failure, which the next reconcile reports with the plan that caused it, and requeues or rethrows. A stale
+ * view shows in the status only if observing again did not help. Refusals of etcd mostly end within seconds, so the
+ * operator retries soon instead of backing off.
  */
 function handleFailure(ports: Ports, key: string, o: Observed, error: unknown): void {
   const next = dispositionOf(error);
@@ -338,8 +366,8 @@ function skipRefusedPassword(ports: Ports, key: string, error: PasswordRefusedEr
 }
 
 /**
- * How long errors from a stale view stay out of the status. If the view is still outdated after this time, the cause is another one: for example an object
- * with this name but without our labels.
+ * How long errors from a stale view stay out of the status. If the view is still outdated after this time, the cause is
+ * another one: for example an object with this name but without our labels.
  */
 const staleViewGraceMs = 2_000;
 /** The shortest requeue delay of a cluster that waits, unless the spec asks for that wait. */
@@ -348,8 +376,8 @@ const minRequeueMs = 250;
 const settledRequeueMs = 5_000;
 
 /**
- * The time until the next reconcile. The longer the same wait lasts, the rarer the observations. Changes in Kubernetes start a reconcile at once, through the
- * watches.
+ * The time until the next reconcile. The longer the same wait lasts, the rarer the observations. Changes in Kubernetes
+ * start a reconcile at once, through the watches.
  */
 function requeueDelayMs({ observed }: Observation, decided: Plan): number {
   if (decided.kind === 'act') return 0;

@@ -1,6 +1,10 @@
-// Which clusters EtcdSnapshotSchedules name, as the watch reports it. Only these clusters list the schedules of their namespace.
+// Which clusters EtcdSnapshotSchedules name, as the watch reports it. Only these clusters list the schedules of their
+// namespace.
 
-/** An index of which EtcdSnapshotSchedules belong to which cluster, kept from watch events. All keys are `namespace/name`. */
+/**
+ * An index of which EtcdSnapshotSchedules belong to which cluster, kept from watch events. All keys are
+ * `namespace/name`.
+ */
 export class WatchedSchedules {
   readonly #clusterOf = new Map<string, string>();
   /** By cluster, also before it exists. */

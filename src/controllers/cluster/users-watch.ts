@@ -1,4 +1,5 @@
-// Which clusters EtcdUsers name, as the watch reports it. Kubernetes 1.30 cannot select them by a field, so only these clusters list them.
+// Which clusters EtcdUsers name, as the watch reports it. Kubernetes 1.30 cannot select them by a field, so only these
+// clusters list them.
 import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';

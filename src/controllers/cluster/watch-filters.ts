@@ -6,14 +6,15 @@ import { memberNameOfObject } from './observe/join.ts';
 import type { NodeCache } from './observe/node-cache.ts';
 import { nodeFacts, type NodeObject } from './observed/node.ts';
 
-// Detects when the Pod of a member begins to terminate, and when it is gone. In between, a Pod can change again and again.
+// Detects when the Pod of a member begins to terminate, and when it is gone. In between, a Pod can change again and
+// again.
 
 /** A Pod as a watch reports it: metadata and status. */
 type PodObject = KubeObject & Pick<Pod, 'status'>;
 
 /**
- * Returns a watch handler that calls `enqueue` once when a member Pod begins to terminate, and once when it is gone. `address`: of a process that possibly
- * still runs.
+ * Returns a watch handler that calls `enqueue` once when a member Pod begins to terminate, and once when it is gone.
+ * `address`: of a process that possibly still runs.
  */
 export function onPodTermination(
   enqueue: (pod: KubeObject, address?: string) => void,
@@ -29,8 +30,8 @@ export function onPodTermination(
   };
 }
 
-// Finds the changes of Nodes that matter. Kubelets update their Nodes every few minutes, and only a few fields decide anything. So this
-// remembers only those fields.
+// Finds the changes of Nodes that matter. Kubelets update their Nodes every few minutes, and only a few fields decide
+// anything. So this remembers only those fields.
 
 /** Calls `enqueue` with the name of a node that is new or deleted, or whose change matters to a Pod there. */
 export function onNodeChange(

@@ -1,4 +1,5 @@
-// Takes the base snapshots that a history needs, and deletes them when it no longer does. Any complete snapshot in the same folder counts. Pure.
+// Takes the base snapshots that a history needs, and deletes them when it no longer does. Any complete snapshot in the
+// same folder counts. Pure.
 import { startTimeInName } from '../../agent/protocol/names.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
@@ -41,7 +42,10 @@ export function baseSteps(o: ObservedHistory): readonly BaseStep[] {
   return snapshot === undefined ? [] : [{ kind: 'DeleteBase', snapshot }];
 }
 
-/** Whether the deletion of this EtcdSnapshot began in the last 30 s. A store that refuses one deletion holds up the others only for that long. */
+/**
+ * Whether the deletion of this EtcdSnapshot began in the last 30 s. A store that refuses one deletion holds up the
+ * others only for that long.
+ */
 const hasRecentDeletion = ({ metadata }: EtcdSnapshot, now: number): boolean =>
   now - parseTimeMs(metadata?.deletionTimestamp ?? '') < 30_000;
 
@@ -67,7 +71,10 @@ export function isBaseDue(o: ObservedHistory): boolean {
   return needsOf(o).some((need) => need.since <= o.now && !isBaseNeedMet(o, need));
 }
 
-/** Whether this running snapshot of a schedule or of a person will probably serve as a base snapshot of the history (continuous backup). */
+/**
+ * Whether this running snapshot of a schedule or of a person will probably serve as a base snapshot of the history
+ * (continuous backup).
+ */
 function isUpcomingBase({ cluster }: ObservedHistory, snapshot: EtcdSnapshot): boolean {
   const { incompleteLocation: place, lastFailure } = snapshot.status ?? {};
   const isRunning = isOpen(snapshot) && lastFailure === undefined;
@@ -94,14 +101,20 @@ function needsOf(o: ObservedHistory): readonly BaseNeed[] {
   ];
 }
 
-/** Whether the first base must still wait for the recorder to start. Otherwise etcd can compact the writes between the two. */
+/**
+ * Whether the first base must still wait for the recorder to start. Otherwise etcd can compact the writes between the
+ * two.
+ */
 function isRecorderStarting(o: ObservedHistory): boolean {
   if (stateForCurrentCluster(o)?.newestBase !== undefined) return false;
   const pod = currentRecorderOf(o);
   return pod === undefined || isAboutToBeReplaced(o, pod) || podAgeMs(pod, o.now) < 300_000;
 }
 
-/** Since when the recorder needs a new base snapshot: it asks for one, or too many writes follow the newest. Empty: no need. */
+/**
+ * Since when the recorder needs a new base snapshot: it asks for one, or too many writes follow the newest. Empty: no
+ * need.
+ */
 function recorderNeedsBaseSince(o: ObservedHistory): readonly string[] {
   const { needsBaseSince, newestBase } = stateForCurrentCluster(o) ?? {};
   if (needsBaseSince !== undefined) return [needsBaseSince];
@@ -135,7 +148,8 @@ const backOff = { firstMs: 300_000, maxMs: 64 * 300_000 };
 
 /**
  * Builds the EtcdSnapshot that is the next base of a history (continuous backup).
- * Without an owner: the history outlives its cluster. The name follows from the other bases, so two operators create the same one.
+ * Without an owner: the history outlives its cluster. The name follows from the other bases, so two operators create
+ * the same one.
  */
 function buildBaseSnapshot({ cluster, bases }: ObservedHistory): EtcdSnapshot {
   const { namespace = '', name = '', uid } = cluster.metadata ?? {};
@@ -168,9 +182,9 @@ function deletableBases(o: ObservedHistory): readonly EtcdSnapshot[] {
 }
 
 /**
- * Whether a base snapshot of a continuous backup is past its retention. The recorder and the status must both name a later one as the oldest,
- * or the oldest writes would lose their base. The age counts from the newest write in the store: while nothing new is stored, nothing is
- * deleted.
+ * Whether a base snapshot of a continuous backup is past its retention. The recorder and the status must both name a
+ * later one as the oldest, or the oldest writes would lose their base. The age counts from the newest write in the
+ * store: while nothing new is stored, nothing is deleted.
  */
 function isExpired(o: ObservedHistory, snapshot: EtcdSnapshot): boolean {
   const { oldestBase, until = '' } = stateForCurrentSpec(o) ?? {};

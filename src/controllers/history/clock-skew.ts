@@ -6,7 +6,10 @@ import type { ObservedHistory } from './observed.ts';
 /** The tolerated skew. Reading a log takes a while on a busy API server. */
 const maxSkewMs = 30_000;
 
-/** The skew of the recorder's clock. Positive: it is ahead. Undefined: the clocks agree, as far as the operator can tell. */
+/**
+ * The skew of the recorder's clock. Positive: it is ahead. Undefined: the clocks agree, as far as the operator can
+ * tell.
+ */
 export function clockSkewMs({ now, report }: ObservedHistory): number | undefined {
   if (report === undefined) return undefined;
   const { time, completeTime = time } = report.state;

@@ -1,5 +1,5 @@
-// Starts the controller of histories (continuous backup). For each cluster with `backup.history` it keeps a recorder, takes base snapshots, and reports the
-// recovery window.
+// Starts the controller of histories (continuous backup). For each cluster with `backup.history` it keeps a recorder,
+// takes base snapshots, and reports the recovery window.
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Scope } from '../../kube/kube.ts';
@@ -21,13 +21,19 @@ export interface HistoryOptions extends ControllerOptions {
   readonly agents: AgentImageSource;
 }
 
-/** An object that the continuous backup controller watches: an EtcdCluster, the Pod that records its writes, or the ConfigMap with the backup's status. */
+/**
+ * An object that the continuous backup controller watches: an EtcdCluster, the Pod that records its writes, or the
+ * ConfigMap with the backup's status.
+ */
 type WatchedObject = KubeObject & {
   readonly spec?: { readonly backup?: { readonly history?: object } };
   readonly status?: { readonly clusterID?: string };
 };
 
-/** Starts the controller for continuous backup (`backup.history`), which runs recorder Pods, base snapshots and restore tests. */
+/**
+ * Starts the controller for continuous backup (`backup.history`), which runs recorder Pods, base snapshots and restore
+ * tests.
+ */
 export function startHistoryController(options: HistoryOptions): Controller {
   const { kube, agents, metrics, budgets } = options;
   const seen = new Map<string, string>();
@@ -83,8 +89,8 @@ const watchesIn = (scope: Scope): readonly WatchTarget[] => [
 ];
 
 /**
- * The fields of an EtcdCluster whose change starts a reconcile of its continuous backup at once, as one string. Other changes wait at most 5 s.
- * Undefined for a cluster without a continuous backup, which gets no such reconcile.
+ * The fields of an EtcdCluster whose change starts a reconcile of its continuous backup at once, as one string. Other
+ * changes wait at most 5 s. Undefined for a cluster without a continuous backup, which gets no such reconcile.
  */
 const clusterFingerprint = ({ metadata, spec, status }: WatchedObject): string | undefined =>
   spec?.backup?.history && JSON.stringify([metadata?.uid, metadata?.generation, status?.clusterID]);

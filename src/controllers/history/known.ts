@@ -4,11 +4,17 @@ import type { BackupStatus } from '../../crd/schema/history.ts';
 import { replacementNote } from '../../crd/helpers/replacement.ts';
 import type { ObservedHistory } from './observed.ts';
 
-/** The last published status of a continuous backup: from its ConfigMap, or else from the EtcdCluster, because somebody can have deleted the ConfigMap. */
+/**
+ * The last published status of a continuous backup: from its ConfigMap, or else from the EtcdCluster, because somebody
+ * can have deleted the ConfigMap.
+ */
 export const lastReportedBackup = (o: ObservedHistory): BackupStatus =>
   parseHistoryNote(o.published)?.backup ?? o.cluster.status?.backup ?? {};
 
-/** Which cluster has replaced this one, according to `replaced.json` in the backup store. Until a recorder has read the store, the last note counts. */
+/**
+ * Which cluster has replaced this one, according to `replaced.json` in the backup store. Until a recorder has read the
+ * store, the last note counts.
+ */
 export function storedReplacement({ report, published }: ObservedHistory): string | undefined {
   const { completeTime, replacedBy } = report?.state ?? {};
   if (report !== undefined && replacedBy !== undefined) return replacementNote(report.clusterID, replacedBy);

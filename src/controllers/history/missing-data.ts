@@ -1,4 +1,5 @@
-// Marks the EtcdSnapshots whose data the recorder no longer finds, as after a lifecycle rule of the bucket. Their own controller reports that. Pure.
+// Marks the EtcdSnapshots whose data the recorder no longer finds, as after a lifecycle rule of the bucket. Their own
+// controller reports that. Pure.
 // Danger avoided: a snapshot stays Ready, and only a restore shows that its data is gone.
 import { snapshotID } from '../../agent/protocol/names.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
@@ -29,7 +30,10 @@ export function markDataSteps(o: ObservedHistory): readonly MarkDataStep[] {
     .map((snapshot) => ({ kind: 'MarkData', snapshot, missingSince: isDataMissing(snapshot) ? null : rfc3339(o.now) }));
 }
 
-/** Whether the missing-data annotations of all EtcdSnapshots agree with the backup store. Then nothing is left to mark until the snapshots there change. */
+/**
+ * Whether the missing-data annotations of all EtcdSnapshots agree with the backup store. Then nothing is left to mark
+ * until the snapshots there change.
+ */
 export const isMarkingDone = (o: ObservedHistory): boolean => wronglyMarked(o).length === 0;
 
 /** The EtcdSnapshots whose missing-data annotation disagrees with the recorder's listing of the store. */
@@ -41,7 +45,10 @@ function wronglyMarked(o: ObservedHistory): readonly EtcdSnapshot[] {
   });
 }
 
-/** An EtcdSnapshot's ID in the backup store. Undefined unless it has succeeded, is not being deleted, and is in the continuous backup's folder. */
+/**
+ * An EtcdSnapshot's ID in the backup store. Undefined unless it has succeeded, is not being deleted, and is in the
+ * continuous backup's folder.
+ */
 function idInFolder({ cluster }: ObservedHistory, { metadata, status }: EtcdSnapshot): string | undefined {
   const { result, location } = status ?? {};
   if (result !== 'Succeeded' || location === undefined || metadata?.deletionTimestamp !== undefined) return undefined;

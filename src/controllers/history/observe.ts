@@ -52,15 +52,18 @@ export interface HistoryMemory {
   readonly checkedIDs: readonly string[] | undefined;
 }
 
-/** A cluster's EtcdSnapshots other than the base snapshots that its continuous backup has created, and when they were listed. */
+/**
+ * A cluster's EtcdSnapshots other than the base snapshots that its continuous backup has created, and when they were
+ * listed.
+ */
 interface ListedSnapshots {
   readonly at: number;
   readonly others: readonly EtcdSnapshot[];
 }
 
 /**
- * Reads the state of a cluster's continuous backup: recorder Pod, base snapshots and restore tests. Undefined if the cluster does not exist or
- * is being deleted. Kubernetes then deletes the recorder, together with the members.
+ * Reads the state of a cluster's continuous backup: recorder Pod, base snapshots and restore tests. Undefined if the
+ * cluster does not exist or is being deleted. Kubernetes then deletes the recorder, together with the members.
  */
 export async function observeHistory(
   sources: HistorySources,
@@ -82,8 +85,8 @@ const isLiveCluster = (cluster: EtcdCluster | undefined): cluster is EtcdCluster
   cluster !== undefined && cluster.metadata?.deletionTimestamp === undefined;
 
 /**
- * Completes the observed state of a continuous backup: the report in the recorder Pod's log and, if needed, other snapshots and a healthy member.
- * Also updates what is kept in memory for the next reconcile.
+ * Completes the observed state of a continuous backup: the report in the recorder Pod's log and, if needed, other
+ * snapshots and a healthy member. Also updates what is kept in memory for the next reconcile.
  */
 async function withRecorder(
   { kube, last }: HistorySources,
@@ -103,7 +106,10 @@ async function withRecorder(
   return { ...o, others: listed?.others ?? [], ...(member && { member }) };
 }
 
-/** Keeps the previous status report of a continuous backup while a new recorder Pod still reads the store, unless that one reports an error. */
+/**
+ * Keeps the previous status report of a continuous backup while a new recorder Pod still reads the store, unless that
+ * one reports an error.
+ */
 function withLatestReport(o: ObservedHistory, before: HistoryMemory | undefined): ObservedHistory {
   const { report } = o;
   const { report: earlier, readAt } = before ?? {};
@@ -221,14 +227,20 @@ async function readRecorderLog(
   }
 }
 
-/** Whether the Pod is a running continuous backup recorder of this very cluster. That of a deleted cluster with the same name reports another backup. */
+/**
+ * Whether the Pod is a running continuous backup recorder of this very cluster. That of a deleted cluster with the same
+ * name reports another backup.
+ */
 const runsFor = (cluster: EtcdCluster, pod: Pod): boolean =>
   isOwnedBy(cluster, pod) && currentContainer(pod, [agentContainer])?.state?.running !== undefined;
 
 /** Type guard for the log line in which a recorder reports its state. */
 const isHistoryLine = (value: object): value is HistoryStateLine => 'history' in value && isRecord(value.history);
 
-/** Lists the cluster's other EtcdSnapshots, but only before a base, or when the snapshots in the store change: a namespace can have 10,000. */
+/**
+ * Lists the cluster's other EtcdSnapshots, but only before a base, or when the snapshots in the store change: a
+ * namespace can have 10,000.
+ */
 async function readOtherSnapshotsIfNeeded(
   kube: Kube,
   o: ObservedHistory,
@@ -242,7 +254,10 @@ async function readOtherSnapshotsIfNeeded(
   return { listed, checkedIDs: isMarkingDone({ ...o, others: listed.others }) ? ids : undefined };
 }
 
-/** Lists the cluster's other EtcdSnapshots if a base snapshot for continuous backup is due. A list with one that can serve instead is reused for 30 s. */
+/**
+ * Lists the cluster's other EtcdSnapshots if a base snapshot for continuous backup is due. A list with one that can
+ * serve instead is reused for 30 s.
+ */
 async function listBeforeBase(
   kube: Kube,
   o: ObservedHistory,

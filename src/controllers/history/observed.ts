@@ -27,7 +27,10 @@ export interface ObservedHistory {
   readonly volume?: StoreVolume;
   /** The EtcdSnapshots that the operator has created for this history. */
   readonly bases: readonly EtcdSnapshot[];
-  /** The other EtcdSnapshots of the cluster. Read only before the operator takes a base, and when the snapshots in the store change. */
+  /**
+   * The other EtcdSnapshots of the cluster. Read only before the operator takes a base, and when the snapshots in the
+   * store change.
+   */
   readonly others: readonly EtcdSnapshot[];
   /** The schedules that ask for trials. Absent if the operator is not allowed to list schedules. */
   readonly schedules?: readonly EtcdSnapshotSchedule[];

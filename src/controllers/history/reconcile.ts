@@ -1,5 +1,5 @@
-// One reconcile of the history of a cluster: observe → plan → act → report. The note follows the acts, so it has their refusals. Two operators cannot do the
-// same twice: a creation has a fixed name, and a deletion names the UID.
+// One reconcile of the history of a cluster: observe → plan → act → report. The note follows the acts, so it has their
+// refusals. Two operators cannot do the same twice: a creation has a fixed name, and a deletion names the UID.
 import { historyNoteKey, historyNoteName, type HistoryNote } from '../../crd/helpers/history-note.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
@@ -45,10 +45,16 @@ export async function reconcileHistory(ports: HistoryPorts, key: string): Promis
   ports.later(key, requeueMs);
 }
 
-/** One write that the history controller plans: for the recorder, a base snapshot, a missing-data mark, or a restore test. */
+/**
+ * One write that the history controller plans: for the recorder, a base snapshot, a missing-data mark, or a restore
+ * test.
+ */
 type Step = RecorderStep | BaseStep | MarkDataStep | RestoreTestStep;
 
-/** Plans all Kubernetes writes of one reconcile of a continuous backup: for its recorder Pod, base snapshots, missing-data marks and restore tests. */
+/**
+ * Plans all Kubernetes writes of one reconcile of a continuous backup: for its recorder Pod, base snapshots,
+ * missing-data marks and restore tests.
+ */
 const stepsOf = (o: ObservedHistory): readonly Step[] => [
   ...recorderSteps(o),
   ...baseSteps(o),
@@ -57,8 +63,8 @@ const stepsOf = (o: ObservedHistory): readonly Step[] => [
 ];
 
 /**
- * Observes a continuous backup from cached reads, and again without the cache if there are steps to execute. Cached reads are good enough for
- * the status ConfigMap, whose write names the resourceVersion.
+ * Observes a continuous backup from cached reads, and again without the cache if there are steps to execute. Cached
+ * reads are good enough for the status ConfigMap, whose write names the resourceVersion.
  */
 async function observeFreshIfActing(
   { sources, reads }: HistoryPorts,
@@ -72,8 +78,8 @@ async function observeFreshIfActing(
 }
 
 /**
- * Executes the planned writes of a continuous backup's reconcile, and returns the messages of those that Kubernetes refused.
- * A refused step holds up no other one, and the next reconcile tries it again.
+ * Executes the planned writes of a continuous backup's reconcile, and returns the messages of those that Kubernetes
+ * refused. A refused step holds up no other one, and the next reconcile tries it again.
  */
 async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: readonly Step[]): Promise<StepRefusals> {
   const refused: Partial<Record<Step['kind'], string>> = {};
@@ -87,7 +93,10 @@ async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: r
   return refused;
 }
 
-/** Whether a Kubernetes error belongs in the continuous backup's status: a rejection, a name that is taken, or NotFound, as for a missing CRD. */
+/**
+ * Whether a Kubernetes error belongs in the continuous backup's status: a rejection, a name that is taken, or NotFound,
+ * as for a missing CRD.
+ */
 const isReportableRefusal = (error: unknown): error is KubeError =>
   error instanceof KubeError &&
   (isKubeRejection(error) || ['AlreadyExists', 'NotFound'].includes(error.code)) &&
@@ -100,7 +109,9 @@ const nameOfObject = ({ metadata }: KubeObject): Name => ({
 });
 const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
 
-/** Executes one planned step of a continuous backup's reconcile: creates, patches or deletes a Pod or an EtcdSnapshot. */
+/**
+ * Executes one planned step of a continuous backup's reconcile: creates, patches or deletes a Pod or an EtcdSnapshot.
+ */
 function execute(kube: Kube, step: Step): Promise<unknown> {
   if (step.kind === 'CreateRecorder') return createFirstAcceptedPod(kube, step);
   if (step.kind === 'CreateTrial') return createFirstAcceptedPod(kube, step).catch(ignoreAlreadyExists);
@@ -125,12 +136,18 @@ function execute(kube: Kube, step: Step): Promise<unknown> {
   });
 }
 
-/** Ignores AlreadyExists on the creation of a restore test Pod, and rethrows other errors: the list of Pods can be older than the last reconcile. */
+/**
+ * Ignores AlreadyExists on the creation of a restore test Pod, and rethrows other errors: the list of Pods can be older
+ * than the last reconcile.
+ */
 function ignoreAlreadyExists(error: unknown): void {
   if (!(error instanceof KubeError && error.code === 'AlreadyExists')) throw error;
 }
 
-/** Writes the continuous backup's status into its ConfigMap (the note) if an update is due, and records the Events for it. */
+/**
+ * Writes the continuous backup's status into its ConfigMap (the note) if an update is due, and records the Events for
+ * it.
+ */
 async function publishNote(ports: HistoryPorts, o: ObservedHistory, refused: StepRefusals): Promise<void> {
   const note = nextHistoryNote(o, refused);
   if (note === undefined) return;
@@ -141,7 +158,10 @@ async function publishNote(ports: HistoryPorts, o: ObservedHistory, refused: Ste
   for (const event of historyEventsOf(o, note)) ports.onNews(o.cluster, event);
 }
 
-/** Writes the note's ConfigMap. With the labels of the cluster, so that its controller reads it together with the others. */
+/**
+ * Writes the note's ConfigMap. With the labels of the cluster, so that its controller reads it together with the
+ * others.
+ */
 function writeNoteConfigMap(kube: Kube, { cluster, published }: ObservedHistory, note: HistoryNote): Promise<unknown> {
   const { name = '', uid = '' } = cluster.metadata ?? {};
   const { labels: inherited, annotations: notes = {} } = cluster.spec.inheritedMetadata ?? {};
@@ -154,7 +174,10 @@ function writeNoteConfigMap(kube: Kube, { cluster, published }: ObservedHistory,
   return kube.patch(configMapKind, nameOfObject(published), { metadata: { ...metadata, resourceVersion }, data });
 }
 
-/** Deletes the recorder Pod, restore test Pods and status ConfigMap after `backup.history` was removed. Data in the store and EtcdSnapshots stay. */
+/**
+ * Deletes the recorder Pod, restore test Pods and status ConfigMap after `backup.history` was removed. Data in the
+ * store and EtcdSnapshots stay.
+ */
 async function stopHistory(ports: HistoryPorts, o: ObservedHistory): Promise<void> {
   const { cluster, published } = o;
   const namespace = cluster.metadata?.namespace ?? '';

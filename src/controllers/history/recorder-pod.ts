@@ -22,7 +22,10 @@ import {
   type AgentPlacement,
 } from '../agent-pod/pod.ts';
 
-/** The value of `app.kubernetes.io/name` on the Pods of the continuous backup agent (recorder), and on the ConfigMap with the backup's state. */
+/**
+ * The value of `app.kubernetes.io/name` on the Pods of the continuous backup agent (recorder), and on the ConfigMap
+ * with the backup's state.
+ */
 export const historyAppName = 'etcd-history';
 
 /** The namespace, name and UID of an object. */
@@ -34,7 +37,8 @@ export const objectIdentityOf = ({ metadata: { namespace = '', name = '', uid = 
 
 /**
  * The task for a cluster's continuous backup agent (recorder): what to record, and where to store it.
- * Undefined without `backup.history` or a destination, for a standby, and while the cluster has no ID: before its first member runs, and during a restore.
+ * Undefined without `backup.history` or a destination, for a standby, and while the cluster has no ID: before its first
+ * member runs, and during a restore.
  */
 export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
   const { spec, status } = cluster;
@@ -96,7 +100,9 @@ export function recorderPods(input: RecorderInput): PodVariants {
   return podVariantsOf(spec, podThat);
 }
 
-/** Whether the live Pod of a recorder (continuous backup agent) has another owner, task or settings than the wanted one. */
+/**
+ * Whether the live Pod of a recorder (continuous backup agent) has another owner, task or settings than the wanted one.
+ */
 export const isRecorderOutdated = (live: Pod, wanted: Pod): boolean =>
   ownerUIDOf(live) !== ownerUIDOf(wanted) ||
   [annotations.podHash, annotations.settingsHash].some(
@@ -121,8 +127,9 @@ export function historyObjectMetadata({ metadata }: EtcdCluster, name: string): 
 }
 
 /**
- * Whether the continuous backup agent logs in to etcd with a password: authentication is on, and client certificates are not required.
- * A change replaces its Pod: a new one has the password at once, and a running one only after a minute.
+ * Whether the continuous backup agent logs in to etcd with a password: authentication is on, and client certificates
+ * are not required. A change replaces its Pod: a new one has the password at once, and a running one only after a
+ * minute.
  */
 const usesPasswordLogin = ({ spec, status }: EtcdCluster): boolean =>
   spec.tls?.client.requireCertificate === false && status?.auth?.enabled === true;
@@ -136,7 +143,8 @@ function recorderPodSpec({ cluster, task, program }: RecorderInput): Raw<V1PodSp
     // The history goes on after a crash, also while no operator runs.
     restartPolicy: 'Always',
     volumes: mounted.map(({ volume }) => volume),
-    // Kubernetes deletes the Pods of a deleted cluster in any order. The recorder must outlast the members, or it misses their last writes.
+    // Kubernetes deletes the Pods of a deleted cluster in any order. The recorder must outlast the members, or it
+    // misses their last writes.
     containers: [{ ...container, lifecycle: { preStop: { sleep: { seconds: 3 } } } }],
   };
 }

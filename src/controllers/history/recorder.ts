@@ -1,4 +1,5 @@
-// Keeps one recorder for a cluster that has a history. Also while the cluster is paused: a pause is about members. Pure.
+// Keeps one recorder for a cluster that has a history. Also while the cluster is paused: a pause is about members.
+// Pure.
 import type { V1ContainerState } from '@kubernetes/client-node';
 import type { HistoryState } from '../../agent/protocol/record-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
@@ -20,7 +21,9 @@ export type RecorderStep =
   /** `ReleaseNode`: other Pods no longer need the node of this one. */
   | { readonly kind: 'DeleteRecorder' | 'ReleaseNode'; readonly pod: Pod };
 
-/** Plans the steps that keep one up-to-date recorder Pod, and that free the store's volume from the node of a stuck Pod. */
+/**
+ * Plans the steps that keep one up-to-date recorder Pod, and that free the store's volume from the node of a stuck Pod.
+ */
 export function recorderSteps(o: ObservedHistory): readonly RecorderStep[] {
   const released = (o.volume?.sharers ?? []).filter((pod) => isStuckTerminating(o, pod));
   return [
@@ -29,7 +32,9 @@ export function recorderSteps(o: ObservedHistory): readonly RecorderStep[] {
   ];
 }
 
-/** Whether a backup tool still fills the store's PVC through its copy of the recorder's Pod, which must stay for that. */
+/**
+ * Whether a backup tool still fills the store's PVC through its copy of the recorder's Pod, which must stay for that.
+ */
 const isStoreBeingRestored = ({ volume, recorders }: ObservedHistory): boolean =>
   volume !== undefined && recorders.some((pod) => hasNoOwner(pod) && isInitializing(pod) && !isTerminating(pod));
 
@@ -58,7 +63,10 @@ function keepsRunningOutOfMemory(pod: Pod): boolean {
   return restartCount > 0 && isCrashLooping(state) && outOfMemoryOf(pod, [agentContainer]) !== undefined;
 }
 
-/** Whether a restarted container has ended within 10 minutes, after which the kubelet resets its back-off. The status can show either state meanwhile. */
+/**
+ * Whether a restarted container has ended within 10 minutes, after which the kubelet resets its back-off. The status
+ * can show either state meanwhile.
+ */
 const isCrashLooping = ({ waiting, terminated }: Raw<V1ContainerState>): boolean =>
   waiting?.reason === 'CrashLoopBackOff' ||
   parseTimeMs(terminated?.finishedAt ?? '') - parseTimeMs(terminated?.startedAt ?? '') < 600_000;
@@ -79,7 +87,10 @@ const isWanted = (o: ObservedHistory): boolean =>
   !yieldsToRestore(o) &&
   o.volume?.isFor !== 'OnePod';
 
-/** Whether the condition of a hibernated cluster has yet to say if the store has the last writes. Only the recorder knows that. */
+/**
+ * Whether the condition of a hibernated cluster has yet to say if the store has the last writes. Only the recorder
+ * knows that.
+ */
 const awaitsHibernatedVerdict = (o: ObservedHistory): boolean =>
   o.cluster.spec.backup?.history !== undefined &&
   isRecorderIdle(o) &&
@@ -89,14 +100,18 @@ const awaitsHibernatedVerdict = (o: ObservedHistory): boolean =>
 export const isRecorderIdle = (o: ObservedHistory): boolean =>
   isHibernated(o) && currentRecorderState(o)?.trouble?.reason.startsWith('Store') !== true;
 
-/** Whether the members have really stopped. They serve until then, and with a pause or a refused spec they do not stop at all. */
+/**
+ * Whether the members have really stopped. They serve until then, and with a pause or a refused spec they do not stop
+ * at all.
+ */
 const isHibernated = ({ cluster: { spec, status } }: ObservedHistory): boolean =>
   spec.size === 0 && status?.conditions?.some((c) => c.type === 'Available' && c.reason === 'Hibernated') === true;
 
 /**
  * Whether the continuous backup Pod (recorder) must stop, to free the store's volume for an unschedulable restore Pod.
- * The restore needs a node that suits a member, and the recorder's possibly does not. Without a recorder it gets any node, and the next recorder follows.
- * For a minute only: the restore Pod can lack something else, and etcd keeps writes for five.
+ * The restore needs a node that suits a member, and the recorder's possibly does not. Without a recorder it gets any
+ * node, and the next recorder follows. For a minute only: the restore Pod can lack something else, and etcd keeps
+ * writes for five.
  */
 export const yieldsToRestore = ({ volume, now }: ObservedHistory): boolean =>
   (volume?.sharers ?? []).some(
@@ -117,8 +132,8 @@ function wantedRecorder(o: ObservedHistory): PodVariants | undefined {
 }
 
 /**
- * A name that no recorder has. A Pod on a dead node keeps its name until the node returns or is deleted, and the operator never deletes by force. If that Pod
- * still runs, two recorders store the same writes, which does no harm.
+ * A name that no recorder has. A Pod on a dead node keeps its name until the node returns or is deleted, and the
+ * operator never deletes by force. If that Pod still runs, two recorders store the same writes, which does no harm.
  */
 function unusedPodName({ cluster, recorders }: ObservedHistory): string {
   const first = `${cluster.metadata?.name ?? ''}-recorder`;
@@ -132,7 +147,10 @@ const isTerminating = ({ metadata }: Pod): boolean => metadata?.deletionTimestam
 const isStuckTerminating = ({ now }: ObservedHistory, { metadata }: Pod): boolean =>
   now >= parseTimeMs(metadata?.deletionTimestamp ?? '');
 
-/** Whether the Pod has ended, and is old enough to be replaced. A kubelet can refuse each Pod at once, so the next one follows after a pause. */
+/**
+ * Whether the Pod has ended, and is old enough to be replaced. A kubelet can refuse each Pod at once, so the next one
+ * follows after a pause.
+ */
 const isEvicted = ({ now }: ObservedHistory, pod: Pod): boolean =>
   ['Failed', 'Succeeded'].includes(pod.status?.phase ?? '') && podAgeMs(pod, now) >= 10_000;
 
@@ -149,7 +167,10 @@ export function isAboutToBeReplaced(o: ObservedHistory, pod: Pod): boolean {
   return wanted !== undefined && isRecorderOutdated(pod, wanted.pod);
 }
 
-/** Whether any recorder has other settings than the spec. Also a Pod that is being deleted: on an unreachable node, it can still run. */
+/**
+ * Whether any recorder has other settings than the spec. Also a Pod that is being deleted: on an unreachable node, it
+ * can still run.
+ */
 export function hasOutdatedRecorder(o: ObservedHistory): boolean {
   const wanted = wantedRecorder(o);
   return o.recorders.some((pod) => wanted === undefined || isRecorderOutdated(pod, wanted.pod));
@@ -163,7 +184,10 @@ export const currentRecorderState = (o: ObservedHistory): HistoryState | undefin
 export const stateForCurrentCluster = ({ report, cluster }: ObservedHistory): HistoryState | undefined =>
   report?.clusterID === cluster.status?.clusterID ? report?.state : undefined;
 
-/** The state that the continuous backup Pod (recorder) reports. Undefined unless that Pod has the current spec's settings, such as the store and `keep`. */
+/**
+ * The state that the continuous backup Pod (recorder) reports. Undefined unless that Pod has the current spec's
+ * settings, such as the store and `keep`.
+ */
 export function stateForCurrentSpec(o: ObservedHistory): HistoryState | undefined {
   const live = currentRecorderOf(o);
   const wanted = wantedRecorder(o);

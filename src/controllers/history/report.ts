@@ -38,13 +38,17 @@ export function nextHistoryNote(o: ObservedHistory, refused: StepRefusals): Hist
 }
 
 /**
- * Whether two versions of the continuous backup's condition differ at most in their message, which is then not worth a write.
- * A store's error can have another request ID each time. False for AgentNotStarted and NoBase, whose messages about a Pod or a snapshot tell something new.
+ * Whether two versions of the continuous backup's condition differ at most in their message, which is then not worth a
+ * write. A store's error can have another request ID each time. False for AgentNotStarted and NoBase, whose messages
+ * about a Pod or a snapshot tell something new.
  */
 const isRewording = ({ verdict: a }: HistoryNote, { verdict: b }: HistoryNote): boolean =>
   a.status === b.status && a.reason === b.reason && !['AgentNotStarted', 'NoBase'].includes(a.reason);
 
-/** The fields of the continuous backup's state whose change is written to its ConfigMap at once, not at the next periodic update. */
+/**
+ * The fields of the continuous backup's state whose change is written to its ConfigMap at once, not at the next
+ * periodic update.
+ */
 const significantFields = ({
   backup: { from, interruptions, newerVersions, trial },
   replacedBy,
@@ -59,14 +63,20 @@ const significantFields = ({
   trial ?? {},
 ];
 
-/** Computes a cluster's `status.backup`: recovery window and restore test. Keeps the last reported window until the backup agent has read the store. */
+/**
+ * Computes a cluster's `status.backup`: recovery window and restore test. Keeps the last reported window until the
+ * backup agent has read the store.
+ */
 function backupOf(o: ObservedHistory, refused: StepRefusals): BackupStatus {
   const state = trustedState(o);
   const range = state === undefined ? lastReportedBackup(o) : toBackupStatus(state);
   return withoutUndefined<BackupStatus>({ ...range, trial: nextTrialStatus(o, refused.CreateTrial) });
 }
 
-/** The recorder's state, once it has read the store. With clock skew, the recovery window ends where it was last reported. */
+/**
+ * The recorder's state, once it has read the store. With clock skew, the recovery window ends where it was last
+ * reported.
+ */
 function trustedState(o: ObservedHistory): HistoryState | undefined {
   const state = o.report?.state;
   if (state?.completeTime === undefined) return undefined;
@@ -130,7 +140,10 @@ const interruptionMessages: Readonly<Record<InterruptionCause, string>> = {
 /** `interruptionMessages`, typed for a lookup by any string. */
 const interruptionMessageByCause: Readonly<Partial<Record<string, string>>> = interruptionMessages;
 
-/** The Kubernetes Events for changes in a continuous backup's state: lost restore times, gaps, a new condition reason, and restore test results. */
+/**
+ * The Kubernetes Events for changes in a continuous backup's state: lost restore times, gaps, a new condition reason,
+ * and restore test results.
+ */
 export const historyEventsOf = (o: ObservedHistory, note: HistoryNote): readonly EventContent[] => [
   ...lossEvents(o, note.backup),
   ...recordingEvents(o, note),

@@ -1,4 +1,5 @@
-// The Pod of a trial (restore test): it restores the last hours of a history to a temporary volume, with the programs of a real restore. Pure.
+// The Pod of a trial (restore test): it restores the last hours of a history to a temporary volume, with the programs
+// of a real restore. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import type { ReplayTask } from '../../agent/protocol/replay-task.ts';
 import { agentContainer, identitiesFolder, type FetchTask, type AgentTask } from '../../agent/protocol/task.ts';
@@ -19,7 +20,10 @@ import { buildAgentPod, podVariantsOf, type PodVariants } from '../agent-pod/pod
 import type { HealthyMember } from '../shared/healthy-members.ts';
 import { objectIdentityOf, historyObjectMetadata } from './recorder-pod.ts';
 
-/** The labels of a restore test's Pod. Without the label `records`, which would mark it as a continuous backup Pod. Its ownerReference names its cluster. */
+/**
+ * The labels of a restore test's Pod. Without the label `records`, which would mark it as a continuous backup Pod. Its
+ * ownerReference names its cluster.
+ */
 export const restoreTestLabels = { [labels.name]: 'etcd-trial' };
 
 /** The names of the containers of a restore test's Pod, which run one after another. */
@@ -57,7 +61,10 @@ const replayDataDir = `${scratchDataMount.mountPath}/copy`;
 /** The etcd data directory that a restore test's tasks name as their target, on the temporary volume. */
 const dataDir = `${scratchDataMount.mountPath}/data`;
 
-/** The spec of the Pod that tests a continuous backup: it downloads a snapshot and replays recorded writes into a temporary etcd. */
+/**
+ * The spec of the Pod that tests a continuous backup: it downloads a snapshot and replays recorded writes into a
+ * temporary etcd.
+ */
 function restoreTestPodSpec(input: RestoreTestInput): Raw<V1PodSpec> {
   const { cluster, destination, program, member, decryptionSecret } = input;
   const { spec } = cluster;

@@ -49,7 +49,10 @@ export function trialOutcomeOf(pod: Pod, schedule: EtcdSnapshotSchedule, now: nu
   );
 }
 
-/** The failure of a restore test whose agent reported an error, ended without an answer, or does not start. Otherwise undefined. */
+/**
+ * The failure of a restore test whose agent reported an error, ended without an answer, or does not start. Otherwise
+ * undefined.
+ */
 function failureOf(
   { answer, end, wait }: ObservedAgent,
   schedule: EtcdSnapshotSchedule,

@@ -1,5 +1,5 @@
-// After each run of a schedule with `verify: Restore`, a Pod restores the last hours of the history. Its result goes into the note, and then the
-// Pod is deleted. No EtcdSnapshot depends on the result. Pure.
+// After each run of a schedule with `verify: Restore`, a Pod restores the last hours of the history. Its result goes
+// into the note, and then the Pod is deleted. No EtcdSnapshot depends on the result. Pure.
 // Danger avoided: everybody trusts a history that cannot be restored, or that has other data.
 import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import type { TrialStatus } from '../../crd/schema/history.ts';
@@ -84,7 +84,10 @@ function hasRunSince({ status }: EtcdSnapshotSchedule, since: number): boolean {
   return parseTimeMs(lastScheduleTime) > since && (fails || parseTimeMs(lastSuccessfulTime) > since);
 }
 
-/** The delay before a failed restore test is repeated, by the reason. Wrong data stays wrong, and what fails before the download costs little. */
+/**
+ * The delay before a failed restore test is repeated, by the reason. Wrong data stays wrong, and what fails before the
+ * download costs little.
+ */
 const retryDelaysMs: Readonly<Partial<Record<string, number>>> = {
   VerificationFailed: Infinity,
   SnapshotDamaged: Infinity,
@@ -102,7 +105,8 @@ function isRetryDue(o: ObservedHistory, schedule: EtcdSnapshotSchedule, trial: T
 
 /**
  * The next status of the restore test, in `status.backup.trial`.
- * `refusal`: why Kubernetes has not created the Pod. None without a schedule that asks: an old failure would stay for ever.
+ * `refusal`: why Kubernetes has not created the Pod. None without a schedule that asks: an old failure would stay for
+ * ever.
  */
 export function nextTrialStatus(o: ObservedHistory, refusal: string | undefined): TrialStatus | undefined {
   if (o.schedules?.length === 0) return undefined;
@@ -117,7 +121,10 @@ export function nextTrialStatus(o: ObservedHistory, refusal: string | undefined)
   return withoutUndefined<TrialStatus>({ ...outcome, time, lastSuccessTime });
 }
 
-/** The new result of a restore test: from its Pod, or a failure for a missing decryption key. Undefined: there is none yet. */
+/**
+ * The new result of a restore test: from its Pod, or a failure for a missing decryption key. Undefined: there is none
+ * yet.
+ */
 function outcomeNow(o: ObservedHistory): RestoreTestOutcome | undefined {
   const pod = runningTrial(o);
   const [schedule] = usableSchedules(o);

@@ -30,8 +30,9 @@ import {
 export type StepRefusals = Readonly<Partial<Record<'CreateRecorder' | 'CreateBase' | 'CreateTrial', string>>>;
 
 /**
- * How far the continuous backup in the store lags behind the cluster or, with clock skew, the size of the skew. Undefined: no backup agent has reported yet.
- * The agent's log line is some seconds old when it is read, which does not count as lag.
+ * How far the continuous backup in the store lags behind the cluster or, with clock skew, the size of the skew.
+ * Undefined: no backup agent has reported yet. The agent's log line is some seconds old when it is read, which does not
+ * count as lag.
  */
 export function historyLagMs(o: ObservedHistory): number | undefined {
   const { now, report, cluster } = o;
@@ -59,7 +60,10 @@ export function historyVerdictOf(o: ObservedHistory, refused: StepRefusals): Con
     : (replacedVerdict(o) ?? recordingVerdict(o, refused));
 }
 
-/** The continuous backup's status condition if the object store says that another EtcdCluster has taken over. Otherwise undefined. */
+/**
+ * The continuous backup's status condition if the object store says that another EtcdCluster has taken over. Otherwise
+ * undefined.
+ */
 function replacedVerdict(o: ObservedHistory): ConditionState | undefined {
   const by = parseSuccessor(storedReplacement(o), o.cluster.status?.clusterID);
   return (
@@ -71,7 +75,10 @@ function replacedVerdict(o: ObservedHistory): ConditionState | undefined {
   );
 }
 
-/** The continuous backup's status condition by its recorder Pod's progress: on time, late, without a base snapshot, hibernated, or with clock skew. */
+/**
+ * The continuous backup's status condition by its recorder Pod's progress: on time, late, without a base snapshot,
+ * hibernated, or with clock skew.
+ */
 function recordingVerdict(o: ObservedHistory, refused: StepRefusals): ConditionState {
   if (isRecorderIdle(o)) return hibernatedVerdict(o);
   if (o.cluster.status?.clusterID === undefined)
@@ -96,7 +103,10 @@ function clockSkewVerdict(o: ObservedHistory, skewMs: number): ConditionState {
   );
 }
 
-/** The status message for a backup destination whose PVC is being deleted. The continuous backup goes on, but Kubernetes starts no other Pod with this PVC. */
+/**
+ * The status message for a backup destination whose PVC is being deleted. The continuous backup goes on, but Kubernetes
+ * starts no other Pod with this PVC.
+ */
 const claimDeletedMessage =
   'The PVC in backup.destination is being deleted: no restore can mount it, and it goes when the recorder ends. To keep the data, set the reclaim policy of its volume to Retain.';
 
@@ -110,7 +120,10 @@ const maxLagMs = ({ cluster }: ObservedHistory): number =>
 /** A condition state with the status False. */
 const falseVerdict = (reason: string, message: string): ConditionState => ({ status: 'False', reason, message });
 
-/** The continuous backup's condition HistoryOnTime: the store has the newest writes. If the store refuses to delete old ones, the message says so. */
+/**
+ * The continuous backup's condition HistoryOnTime: the store has the newest writes. If the store refuses to delete old
+ * ones, the message says so.
+ */
 const onTimeVerdict = ({ trouble }: HistoryState): ConditionState => ({
   status: 'True',
   reason: 'HistoryOnTime',
@@ -127,8 +140,8 @@ function hasLastWrites(o: ObservedHistory): boolean {
 }
 
 /**
- * The continuous backup's condition while the cluster is hibernated. It is decided once, because the recorder then ends.
- * Being late only because the members were stopping (NoHealthyMember) counts as on time.
+ * The continuous backup's condition while the cluster is hibernated. It is decided once, because the recorder then
+ * ends. Being late only because the members were stopping (NoHealthyMember) counts as on time.
  */
 function hibernatedVerdict(o: ObservedHistory): ConditionState {
   const { status, reason } = parseHistoryNote(o.published)?.verdict ?? {};
@@ -224,7 +237,10 @@ const adviceByError: Readonly<Partial<Record<RecorderErrorReason, string>>> = {
   InvalidRecipient: 'Check backup.encryption. ',
 };
 
-/** Converts an error that the recorder Pod reports to the reason and message of the continuous backup's status condition. */
+/**
+ * Converts an error that the recorder Pod reports to the reason and message of the continuous backup's status
+ * condition.
+ */
 function causeFromError(o: ObservedHistory, { reason, message }: NonNullable<HistoryState['trouble']>): Cause {
   // After a restore, the old recorder rightly refuses the new cluster.
   if (reason.startsWith('Source') && stateForCurrentCluster(o) === undefined)

@@ -1,10 +1,14 @@
-// A history is reconciled every 5 s, and mostly only the log of its recorder is new. So an answer of Kubernetes is cached until a watch reports a change of its
-// kind in its namespace. Before a step, the reconcile reads everything again.
+// A history is reconciled every 5 s, and mostly only the log of its recorder is new. So an answer of Kubernetes is
+// cached until a watch reports a change of its kind in its namespace. Before a step, the reconcile reads everything
+// again.
 import { CacheBudget, type CacheAccount } from '../../kube/cache-budget.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { estimateHeapBytes } from '../../values/size-of.ts';
 
-/** A function that runs `read`, a Kubernetes query on a watched kind, or returns its cached answer. `about` is the cache key within that kind. */
+/**
+ * A function that runs `read`, a Kubernetes query on a watched kind, or returns its cached answer. `about` is the cache
+ * key within that kind.
+ */
 export type CachedRead = <T extends object>(
   kind: Kind<KubeObject>,
   about: string,

@@ -53,7 +53,10 @@ export function checkPods(operation: EtcdOperation, cluster: EtcdCluster, progra
     : variants;
 }
 
-/** The preferred anti-affinity that keeps a performance test's Pod off the members' nodes, so that it takes no CPU from them. */
+/**
+ * The preferred anti-affinity that keeps a performance test's Pod off the members' nodes, so that it takes no CPU from
+ * them.
+ */
 function memberAntiAffinity({ metadata }: EtcdCluster): Raw<V1Affinity> {
   const labelSelector = { matchLabels: { [labels.name]: 'etcd', [labels.cluster]: metadata?.name ?? '' } };
   const podAffinityTerm = { topologyKey: 'kubernetes.io/hostname', labelSelector };

@@ -28,7 +28,10 @@ export function whyNoCheck(o: ObservedOperation, cluster: EtcdCluster): Obstacle
  */
 export const checkTimeoutMs = 600_000;
 
-/** Whether a performance test has waited past its timeout. The wait for an earlier test does not count: that ends by itself. */
+/**
+ * Whether a performance test has waited past its timeout. The wait for an earlier test does not count: that ends by
+ * itself.
+ */
 const hasWaitedTooLong = ({ now, operation: { metadata } }: ObservedOperation, obstacle: Obstacle): boolean =>
   obstacle?.kind === 'waiting' &&
   obstacle.reason !== 'WaitingForCheck' &&
@@ -119,7 +122,10 @@ function whyNoFaults({ operation }: ObservedOperation, { spec, status }: EtcdClu
     : no(`need a maintenance window, and the next one opens at ${nextWindowTime}. Or set ignoreWindow`);
 }
 
-/** Refuses the fault KillLeader on etcd 3.4, whose leader hands over first. The test would report that short write gap as the gap after a node failure. */
+/**
+ * Refuses the fault KillLeader on etcd 3.4, whose leader hands over first. The test would report that short write gap
+ * as the gap after a node failure.
+ */
 const whyNoKill = ({ faults }: CheckRequest, { status }: EtcdCluster): Obstacle =>
   faults.includes('KillLeader') && minorOf(status?.version ?? '') === '3.4'
     ? refusedProgress(

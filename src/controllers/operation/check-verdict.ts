@@ -8,12 +8,18 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 /** The verdict of a performance test, and what to change. */
 type VerdictWithAdvice = Pick<CheckStatus, 'verdict' | 'advice'>;
 
-/** The latencies above which a performance test calls a cluster slow. Those of the disk are what etcd's documentation asks for. */
+/**
+ * The latencies above which a performance test calls a cluster slow. Those of the disk are what etcd's documentation
+ * asks for.
+ */
 const thresholdsMs = { p99: 100, gap: 500, gapWithFaults: 5_000, fsync: 10, commit: 25 };
 /** The fraction of the requested write rate that a performance test must reach. */
 const minThroughputFraction = 0.9;
 
-/** Judges the measurements of a performance test. `happened`: how many of the faults were injected. `ending`: one more that the operator has begun. */
+/**
+ * Judges the measurements of a performance test. `happened`: how many of the faults were injected. `ending`: one more
+ * that the operator has begun.
+ */
 export function performanceVerdictOf(
   asked: CheckRequest,
   measured: CheckResult,

@@ -1,5 +1,5 @@
-// The progress of a CheckPerformance. The cluster notes the test, an agent writes and measures, the rule `faults` ends leaders, and the rule
-// `check` deletes the keys and then the note. Pure.
+// The progress of a CheckPerformance. The cluster notes the test, an agent writes and measures, the rule `faults` ends
+// leaders, and the rule `check` deletes the keys and then the note. Pure.
 // Danger avoided: keys stay for ever. So no agent exists before the note, and the operation is complete only after it.
 import type { CheckProgressLine } from '../../agent/protocol/check-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
@@ -61,7 +61,10 @@ function resultOf(o: ObservedOperation, { faults = [], ending }: Partial<CheckNo
   return result ? { ...result, ...(faults.length === 0 ? {} : { faults }) } : undefined;
 }
 
-/** Why a performance test will get no result: its agent timed out, or its Pod was deleted. Undefined: one can still come. */
+/**
+ * Why a performance test will get no result: its agent timed out, or its Pod was deleted. Undefined: one can still
+ * come.
+ */
 function whyNoAnswer(
   { now, operation: { spec, status } }: ObservedOperation,
   pod: Pod | undefined,

@@ -1,5 +1,5 @@
-// The controller of EtcdOperations. It reports their progress: the controller of clusters does what an operation asks for.
-// Only the types that read single keys in a history, CheckPerformance and AnalyzeUsage have an agent of their own.
+// The controller of EtcdOperations. It reports their progress: the controller of clusters does what an operation asks
+// for. Only the types that read single keys in a history, CheckPerformance and AnalyzeUsage have an agent of their own.
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
 import { originAnnotationToWrite } from '../../crd/helpers/origin.ts';
@@ -43,7 +43,10 @@ export const operationController: ControllerDefinition<
 export const startOperationController = (options: ControllerOptions & Pick<OperationSources, 'agents'>): Controller =>
   startController(options, operationController, { kube: options.kube, agents: options.agents, now: () => Date.now() });
 
-/** For how long an operation needs no reconcile. A finished one needs one only for an edit, and at the end of its time to live. */
+/**
+ * For how long an operation needs no reconcile. A finished one needs one only for an edit, and at the end of its time
+ * to live.
+ */
 function idleDurationMs(operation: EtcdOperation, now: number): number {
   if (operation.status?.completionTime === undefined || originAnnotationToWrite(operation) !== undefined) return 0;
   const o = { now, operation, pods: {} };
@@ -52,7 +55,10 @@ function idleDurationMs(operation: EtcdOperation, now: number): number {
   return nextOperationReconcileMs(o, plan) ?? Infinity;
 }
 
-/** Keeps a refusal of the Pod in the status until a Pod exists. The status is written before the Pod, and each change causes an Event and a reconcile. */
+/**
+ * Keeps a refusal of the Pod in the status until a Pod exists. The status is written before the Pod, and each change
+ * causes an Event and a reconcile.
+ */
 function keepPodRefusal({ operation: { status } }: ObservedOperation, plan: OperationPlan): OperationPlan {
   const refusal = status?.conditions?.find(({ reason }) => reason === 'AgentNotStarted');
   return 'starts' in plan && refusal !== undefined
@@ -67,7 +73,10 @@ function operationEvent(plan: OperationPlan): EventContent | undefined {
   return { type: ['stalled', 'refused', 'failed'].includes(kind) ? 'Warning' : 'Normal', reason, message };
 }
 
-/** Executes an EtcdOperation's plan: writes its origin annotation, creates or deletes its agent Pods, or deletes it after its time to live. */
+/**
+ * Executes an EtcdOperation's plan: writes its origin annotation, creates or deletes its agent Pods, or deletes it
+ * after its time to live.
+ */
 async function actOnOperation(
   { kube, mayWrite }: GuardedWriter,
   operation: EtcdOperation,
@@ -105,7 +114,10 @@ const inProgressRequeueMs = 1_000;
 /** Time between two reconciles of an operation that waits. */
 const idleRequeueMs = 5_000;
 
-/** The time until the next reconcile: the controller does not watch the cluster. Waits for a person or for the spec are checked less often. */
+/**
+ * The time until the next reconcile: the controller does not watch the cluster. Waits for a person or for the spec are
+ * checked less often.
+ */
 function nextOperationReconcileMs({ now }: ObservedOperation, plan: OperationPlan): number | undefined {
   if (plan.kind === 'over') return plan.until === undefined ? undefined : plan.until - now;
   if (plan.kind === 'succeeded' || plan.kind === 'refused' || plan.kind === 'failed') return 0;

@@ -1,8 +1,12 @@
-// The status messages for the result of RestoreKeys and ListChanges. The lists are in their own fields of the status. Pure.
+// The status messages for the result of RestoreKeys and ListChanges. The lists are in their own fields of the status.
+// Pure.
 import type { KeyChangesStatus, KeyRestoreOutcome, RestoreKeys } from '../../crd/schema/keys.ts';
 import { openPrefixWarning } from '../../crd/helpers/open-prefix.ts';
 
-/** The status message for the result of a RestoreKeys: how many keys came back, or would in a dry run, and what happened to the others. */
+/**
+ * The status message for the result of a RestoreKeys: how many keys came back, or would in a dry run, and what happened
+ * to the others.
+ */
 export function formatRestoreKeysOutcome(asked: RestoreKeys, outcome: KeyRestoreOutcome): string {
   const { missing, changed, leaseEnded, writtenSince, tooLarge, unchanged, added, warning } = outcome;
   const [verb, field] = asked.dryRun === true ? ['would come', 'preview'] : ['came', 'restored'];

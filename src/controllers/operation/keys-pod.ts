@@ -16,7 +16,10 @@ import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/membe
 import { buildAgentPod, podVariantsOf, withRoomForSnapshot, type PodVariants } from '../agent-pod/pod.ts';
 import { operationPodMetadata, scratchVolume } from './agent.ts';
 
-/** The revision of a RestoreKeys' preview: keys that were written after it stay as they are. Undefined while the operation only reads. */
+/**
+ * The revision of a RestoreKeys' preview: keys that were written after it stay as they are. Undefined while the
+ * operation only reads.
+ */
 const previewRevisionOf = ({ spec: { restoreKeys }, status }: EtcdOperation): number | undefined =>
   restoreKeys?.dryRun === true ? undefined : (restoreKeys?.previewRevision ?? status?.preview?.comparedRevision);
 
@@ -38,7 +41,10 @@ export function keysTask(operation: EtcdOperation, cluster: EtcdCluster): KeysTa
   };
 }
 
-/** The task fields that tell a RestoreKeys or ListChanges agent which continuous backup to read. Undefined if the cluster has none. */
+/**
+ * The task fields that tell a RestoreKeys or ListChanges agent which continuous backup to read. Undefined if the
+ * cluster has none.
+ */
 function historySourceOf({ metadata = {} }: EtcdOperation, cluster: EtcdCluster): HistoryTaskFields | undefined {
   const { history, destination } = cluster.spec.backup ?? {};
   if (history === undefined || destination === undefined) return undefined;
@@ -71,7 +77,10 @@ const keySelectionOf = ({ prefix, key = '', time, revision, overwrite = false }:
 /** etcd's own default quota. */
 const defaultQuotaBytes = 2 ** 31;
 
-/** What a RestoreKeys agent needs to know of the live cluster: its endpoint, the divergent members to avoid, and its quota. */
+/**
+ * What a RestoreKeys agent needs to know of the live cluster: its endpoint, the divergent members to avoid, and its
+ * quota.
+ */
 function clusterAccessOf(cluster: EtcdCluster) {
   const { integrity, quota = '' } = cluster.status ?? {};
   return {

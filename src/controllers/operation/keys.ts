@@ -1,5 +1,6 @@
-// The progress of RestoreKeys and ListChanges. An agent does the work: one reads, and for RestoreKeys the next one writes. The status has the
-// revision of the preview before an agent that writes exists. So each such agent, however late, leaves later writes of clients alone. Pure.
+// The progress of RestoreKeys and ListChanges. An agent does the work: one reads, and for RestoreKeys the next one
+// writes. The status has the revision of the preview before an agent that writes exists. So each such agent, however
+// late, leaves later writes of clients alone. Pure.
 import type { KeysTask } from '../../agent/protocol/keys-task.ts';
 import { agentContainer, type AgentAnswer } from '../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -71,13 +72,19 @@ function permanentRefusal(o: ObservedOperation, cluster: EtcdCluster): Operation
   return { kind: 'refused', reason: 'OtherCluster', message };
 }
 
-/** The progress of a key operation on a cluster without `backup.history`: refused, or stalled if keys were possibly written. */
+/**
+ * The progress of a key operation on a cluster without `backup.history`: refused, or stalled if keys were possibly
+ * written.
+ */
 const withoutHistory = (o: ObservedOperation): OperationProgress =>
   hasPossiblyWritten(o)
     ? { kind: 'stalled', reason: 'KeysHeldBack', message: 'The operation goes on when spec.backup.history is back.' }
     : refusedProgress('NoHistory', 'the EtcdCluster has no spec.backup.history');
 
-/** The progress of a RestoreKeys or ListChanges after its agent succeeded: complete, or on from the preview to the writes. */
+/**
+ * The progress of a RestoreKeys or ListChanges after its agent succeeded: complete, or on from the preview to the
+ * writes.
+ */
 function progressFromAnswer(
   { operation }: ObservedOperation,
   { outcome, changes }: AgentAnswer & { ok: true },
@@ -103,8 +110,8 @@ const restoringProgress = inProgress(
 );
 
 /**
- * Whether a failed RestoreKeys or ListChanges gives up: no further agent would have another answer, or nobody has corrected the cause for 10 minutes.
- * People leave a failed operation behind, and create another.
+ * Whether a failed RestoreKeys or ListChanges gives up: no further agent would have another answer, or nobody has
+ * corrected the cause for 10 minutes. People leave a failed operation behind, and create another.
  */
 const isFinalFailure = ({ now, operation }: ObservedOperation, reason: string): boolean =>
   ['MomentNotCovered', 'SnapshotUnclear'].includes(reason) ||
@@ -112,8 +119,8 @@ const isFinalFailure = ({ now, operation }: ObservedOperation, reason: string): 
   (natureOf(reason) === 'person' && now - parseTimeMs(operation.status?.startTime ?? '') >= 600_000);
 
 /**
- * The progress of a RestoreKeys or ListChanges whose agent ran out of memory: stalled, with the Pod kept until its settings change. Otherwise undefined.
- * An operation that only reads is refused if nobody corrects them in time.
+ * The progress of a RestoreKeys or ListChanges whose agent ran out of memory: stalled, with the Pod kept until its
+ * settings change. Otherwise undefined. An operation that only reads is refused if nobody corrects them in time.
  */
 function progressIfOutOfMemory(o: ObservedOperation, pod: Pod, wanted?: PodVariants): OperationProgress | undefined {
   const killed = outOfMemoryOf(pod, steps);
@@ -140,7 +147,8 @@ function progressAfterFailure(
 
 /**
  * The back-off before a failed RestoreKeys or ListChanges agent is replaced.
- * It grows with the time that earlier agents have taken: each one downloads the base snapshot again, and makes etcd send all writes since the preview.
+ * It grows with the time that earlier agents have taken: each one downloads the base snapshot again, and makes etcd
+ * send all writes since the preview.
  */
 function retryBackOffMs({ operation }: ObservedOperation, pod: Pod): number {
   const earlierMs = parseTimeMs(pod.metadata?.creationTimestamp ?? '') - parseTimeMs(operation.status?.startTime ?? '');
@@ -175,8 +183,8 @@ function wantedPods(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask):
 const deadNodeMs = 30_000;
 
 /**
- * Waits for the writing agents of a deleted operation with the same name. Their late writes would count as those of clients, and these keys would keep the
- * values that the deleted operation asked for.
+ * Waits for the writing agents of a deleted operation with the same name. Their late writes would count as those of
+ * clients, and these keys would keep the values that the deleted operation asked for.
  */
 function waitForFormerAgents({ now, operation, formerAgents = [] }: ObservedOperation): OperationProgress | undefined {
   const isGivenUp = ({ metadata }: Pod): boolean => now - parseTimeMs(metadata?.deletionTimestamp ?? '') >= deadNodeMs;
@@ -201,12 +209,16 @@ function whyNoAgent(o: ObservedOperation, cluster: EtcdCluster, pod?: Pod): Oper
     : obstacle;
 }
 
-/** How long an agent outlasts a quorum that does not answer. A member of 8 GB can be silent for minutes while it hashes or defragments. */
+/**
+ * How long an agent outlasts a quorum that does not answer. A member of 8 GB can be silent for minutes while it hashes
+ * or defragments.
+ */
 const quorumGraceMs = 300_000;
 
 /**
  * Why the cluster cannot serve a RestoreKeys agent.
- * An existing agent stays through a short outage, because its successor would begin with the download again. Not while a restore is about to replace the data.
+ * An existing agent stays through a short outage, because its successor would begin with the download again. Not while
+ * a restore is about to replace the data.
  */
 function whyUnavailableFor({ now }: ObservedOperation, cluster: EtcdCluster, pod?: Pod): OperationProgress | undefined {
   const obstacle = whyClusterUnavailable(cluster);

@@ -1,4 +1,5 @@
-// One observation of an operation: all reads of a reconcile. Pods come before the cluster, so that the status of the cluster is not older than the Pods.
+// One observation of an operation: all reads of a reconcile. Pods come before the cluster, so that the status of the
+// cluster is not older than the Pods.
 import { agentContainer } from '../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
@@ -78,7 +79,10 @@ async function observeAgents(
   };
 }
 
-/** Until a performance test writes: reads its agent's last log line or, without an agent, the cluster's other open operations. */
+/**
+ * Until a performance test writes: reads its agent's last log line or, without an agent, the cluster's other open
+ * operations.
+ */
 async function observeBeforeCheckWrites(
   kube: Kube,
   { metadata: { namespace = '', uid } = {}, spec, status }: EtcdOperation,

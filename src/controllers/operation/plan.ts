@@ -1,5 +1,6 @@
-// The plan for an operation: first what all types share, then the progress of each type. A new type gets a line in `operationTypes`, and its
-// function below. The work itself is a rule of the cluster, which sees that the operation exists. Pure.
+// The plan for an operation: first what all types share, then the progress of each type. A new type gets a line in
+// `operationTypes`, and its function below. The work itself is a rule of the cluster, which sees that the operation
+// exists. Pure.
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster, MemberStatus } from '../../crd/schema/etcdcluster.ts';
 import type { OperationType } from '../../crd/schema/etcdoperation.ts';
@@ -39,7 +40,10 @@ import { rotateCertificatesProgress } from './rotation.ts';
 import { switchProgress } from './switch.ts';
 import { usageProgress } from './usage.ts';
 
-/** What a reconcile decides for an EtcdOperation: its progress, or that it is over, or its deletion after the time to live. */
+/**
+ * What a reconcile decides for an EtcdOperation: its progress, or that it is over, or its deletion after the time to
+ * live.
+ */
 export type OperationPlan =
   | OperationProgress
   /** The operation is complete or is being deleted. `until`: when the operator deletes it. */
@@ -115,7 +119,8 @@ function planAfterCompletion({ operation: { spec }, now }: ObservedOperation, co
 /** The progress of an operation that waits until a person acts. */
 const stalled = (reason: string, message: string): OperationProgress => ({ kind: 'stalled', reason, message });
 
-// CheckIntegrity. The controller of clusters compares the data in its next reconcile. The status of the cluster then has the result.
+// CheckIntegrity. The controller of clusters compares the data in its next reconcile. The status of the cluster then
+// has the result.
 
 /** Computes the progress of a CheckIntegrity operation. */
 function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
@@ -124,7 +129,10 @@ function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): Ope
   return finishedComparison(o, cluster) ?? obstacle ?? inProgress('ComparingData', text);
 }
 
-/** The success of a CheckIntegrity, once the members' data hashes were compared after its creation. Undefined until then. */
+/**
+ * The success of a CheckIntegrity, once the members' data hashes were compared after its creation. Undefined until
+ * then.
+ */
 function finishedComparison(
   { operation: { metadata } }: ObservedOperation,
   cluster: EtcdCluster,
@@ -148,7 +156,8 @@ function formatComparison({ status }: EtcdCluster, compared: Compared): string {
   return `${found}: ${each}.${missing.length === 0 ? '' : ` Not compared: ${missing.join(', ')}.`}`;
 }
 
-// Defragment. The rules `defragmentation` and `space` do the work. They note on the PVC of each member when it was defragmented.
+// Defragment. The rules `defragmentation` and `space` do the work. They note on the PVC of each member when it was
+// defragmented.
 
 /** Computes the progress of an EtcdOperation of type Defragment. */
 function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
@@ -175,7 +184,10 @@ const isDefragmented = (
   { healthy, defragmentedTime = '' }: MemberStatus,
 ): boolean => healthy && isCreatedAfter(parseTimeMs(defragmentedTime), parseTimeMs(metadata?.creationTimestamp ?? ''));
 
-/** Whether a Defragment operation with `compact` must still wait for the NOSPACE alarm to clear: it is meant to make a full database writable again. */
+/**
+ * Whether a Defragment operation with `compact` must still wait for the NOSPACE alarm to clear: it is meant to make a
+ * full database writable again.
+ */
 const awaitsAlarmDisarm = ({ operation: { spec } }: ObservedOperation, { status }: EtcdCluster): boolean =>
   spec.compact === true && (status?.alarms ?? []).some((alarm) => alarm.startsWith('NOSPACE'));
 
@@ -206,7 +218,8 @@ function isTooLate({ now, operation: { metadata, status } }: ObservedOperation, 
 /** How long an EtcdOperation of type MoveLeader may take before it times out. */
 const moveLeaderTimeoutMs = 60_000;
 
-// ReplaceMember. The rules `scale` and `departures` do the work. Complete when the member has left, and the cluster has all its voters.
+// ReplaceMember. The rules `scale` and `departures` do the work. Complete when the member has left, and the cluster has
+// all its voters.
 
 /** Computes the progress of an EtcdOperation of type ReplaceMember. */
 function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
@@ -238,7 +251,8 @@ function whyNoReplacement(o: ObservedOperation, cluster: EtcdCluster, member: st
   );
 }
 
-// Restart. The rule `rollout` replaces the Pods. Complete when the Pod of each voter is younger than the operation, and ready.
+// Restart. The rule `rollout` replaces the Pods. Complete when the Pod of each voter is younger than the operation, and
+// ready.
 
 /** Computes the progress of an EtcdOperation of type Restart: a rolling restart of all voters. */
 function restartProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
@@ -274,7 +288,8 @@ function countPods({ operation, pods }: ObservedOperation, members: Members) {
   return { restarted: restarted.length, ready: restarted.filter(({ ready }) => ready).length };
 }
 
-// Restore. The rule `restore-in-place` does the work. The operation names the etcd cluster that it replaces, so it never does this twice.
+// Restore. The rule `restore-in-place` does the work. The operation names the etcd cluster that it replaces, so it
+// never does this twice.
 
 /** Computes the progress of an EtcdOperation of type Restore, which replaces the cluster's data in place. */
 function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
@@ -300,7 +315,10 @@ const whyNoRestore = (o: ObservedOperation, cluster: EtcdCluster): OperationProg
     ? refusedProgress('StorageInMemory', 'a restore needs storage.medium Disk')
     : whyInvalidRecoveryTarget(o, cluster));
 
-/** The progress while the status of the cluster is about another restore. When that one is complete, this one names an old cluster ID, and is refused. */
+/**
+ * The progress while the status of the cluster is about another restore. When that one is complete, this one names an
+ * old cluster ID, and is refused.
+ */
 function waitForOtherRestore({ operation }: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
   const note = status?.restore;
   const asking = { ...operationIdentityOf(operation), restore: operation.spec.restore };
@@ -313,7 +331,10 @@ function waitForOtherRestore({ operation }: ObservedOperation, { status }: EtcdC
   return inProgress('RestoringSnapshot', message);
 }
 
-/** The progress while the snapshot is restored beside the old members. Without the cluster's other problems: they are often why somebody restores. */
+/**
+ * The progress while the snapshot is restored beside the old members. Without the cluster's other problems: they are
+ * often why somebody restores.
+ */
 function restorePreparationProgress(o: ObservedOperation, { spec, status }: EtcdCluster): OperationProgress {
   const kept = 'The old members stay until the data of the snapshot is complete.';
   if (spec.size === 0) return inProgress('ClusterHibernated', `${kept} The restore begins when you set spec.size.`);
@@ -338,6 +359,8 @@ function restorePreparationProgress(o: ObservedOperation, { spec, status }: Etcd
 const needsPerson = ({ operation: { metadata }, now }: ObservedOperation, reason: string): boolean =>
   natureOf(reason) === 'person' && !(reason === 'SnapshotNotFound' && isJustCreated(metadata?.creationTimestamp, now));
 
-/** Whether this reason in a cluster's `status.plan` concerns a restore: one about the restore, its snapshot, or a pause. */
+/**
+ * Whether this reason in a cluster's `status.plan` concerns a restore: one about the restore, its snapshot, or a pause.
+ */
 const isOfRestore = (reason: string): boolean =>
   reason === 'Paused' || reason in restoreReasons || reason in snapshotReasons;

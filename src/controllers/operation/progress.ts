@@ -6,8 +6,9 @@ import type { Pod } from '../../kube/objects.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
 
 /**
- * The state of an operation. `waiting`: it cannot begin yet, and no rule works on it. `stalled`: a person must act. It then continues by itself.
- * `refused`: the operation ends, and has changed nothing. `failed`: the task has run, and its result is bad.
+ * The state of an operation. `waiting`: it cannot begin yet, and no rule works on it. `stalled`: a person must act. It
+ * then continues by itself. `refused`: the operation ends, and has changed nothing. `failed`: the task has run, and its
+ * result is bad.
  */
 export interface OperationProgress {
   readonly kind: 'waiting' | 'inProgress' | 'stalled' | 'succeeded' | 'refused' | 'failed';
@@ -23,7 +24,10 @@ export interface OperationProgress {
   readonly ends?: readonly Pod[];
 }
 
-/** Builds the progress of a running EtcdOperation, with what its cluster does or waits for now (`status.plan`) in the message. */
+/**
+ * Builds the progress of a running EtcdOperation, with what its cluster does or waits for now (`status.plan`) in the
+ * message.
+ */
 export function progressWithClusterPlan({ status }: EtcdCluster, reason: string, progress: string): OperationProgress {
   const plan = status?.plan;
   if (plan === undefined || plan.kind === 'Settled') return inProgress(reason, progress);

@@ -9,7 +9,10 @@ import { refusedProgress, type OperationProgress } from './progress.ts';
 /** The fields of an EtcdOperation's spec that can have a point in time. */
 const fieldsWithTime = ['restore', 'restoreKeys', 'listChanges'] as const;
 
-/** Refuses an EtcdOperation whose point in time cannot be parsed, or is in the future. Only a ListChanges may name a future time. */
+/**
+ * Refuses an EtcdOperation whose point in time cannot be parsed, or is in the future. Only a ListChanges may name a
+ * future time.
+ */
 export function whyInvalidRecoveryTarget(
   { operation }: ObservedOperation,
   { status }: EtcdCluster,
@@ -29,6 +32,9 @@ export function whyInvalidRecoveryTarget(
   );
 }
 
-/** The sentence on the times between which the continuous backup can restore, to append to a message. Empty if they are unknown. */
+/**
+ * The sentence on the times between which the continuous backup can restore, to append to a message. Empty if they are
+ * unknown.
+ */
 const formatRecoveryWindow = ({ from, until }: BackupStatus = {}): string =>
   from === undefined || until === undefined ? '' : `. The history reaches from ${from} to ${until}`;

@@ -1,5 +1,5 @@
-// The progress of a RecoverQuorum. The rules of the cluster do the work. The operation waits as long as its outage lasts, and no longer:
-// otherwise a forgotten operation would give members up at the next failure. Pure.
+// The progress of a RecoverQuorum. The rules of the cluster do the work. The operation waits as long as its outage
+// lasts, and no longer: otherwise a forgotten operation would give members up at the next failure. Pure.
 import type { EtcdCluster, QuorumLossStatus } from '../../crd/schema/etcdcluster.ts';
 import {
   availableConditionOf,
@@ -45,7 +45,10 @@ function beforeRecovery(o: ObservedOperation, cluster: EtcdCluster): OperationPr
 const acceptedAt = ({ operation: { status }, now }: ObservedOperation): number =>
   status?.startTime === undefined ? now : parseTimeMs(status.startTime);
 
-/** The reasons of a cluster's condition Available that mean that it has no quorum. The status then does not always say which members still have data. */
+/**
+ * The reasons of a cluster's condition Available that mean that it has no quorum. The status then does not always say
+ * which members still have data.
+ */
 const noQuorumReasons: ReadonlySet<string> = new Set([
   'QuorumLost',
   'WaitingForQuorum',
@@ -56,7 +59,8 @@ const noQuorumReasons: ReadonlySet<string> = new Set([
 
 /**
  * How long a RecoverQuorum waits for the cluster to report a quorum loss, before it is refused.
- * Longer than `lossDetectionDelayMs`, so the cluster controller never begins a recovery that is being refused at the same time.
+ * Longer than `lossDetectionDelayMs`, so the cluster controller never begins a recovery that is being refused at the
+ * same time.
  */
 const quorumLossWaitMs = lossDetectionDelayMs + 5_000;
 
@@ -108,7 +112,10 @@ const waitToRecover = (why: string): OperationProgress =>
     `The operator has changed nothing yet: ${why}. This operation waits while this outage lasts, and does not hold up another one.`,
   );
 
-/** Refuses a RecoverQuorum of a cluster without members. This very operation can have stopped them, so the message does not say that nothing has changed. */
+/**
+ * Refuses a RecoverQuorum of a cluster without members. This very operation can have stopped them, so the message does
+ * not say that nothing has changed.
+ */
 const refuseWithoutMembers = (why: string): OperationProgress => ({
   kind: 'refused',
   reason: 'NotRecovered',

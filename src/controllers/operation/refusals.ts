@@ -12,7 +12,10 @@ import { refusedProgress, waitingProgress, type OperationProgress } from './prog
 export const hasOperationBegun = ({ operation }: ObservedOperation): boolean =>
   operation.status?.startTime !== undefined;
 
-/** Refuses an EtcdOperation whose `spec.clusterID` is not the cluster's current etcd cluster ID, or waits until there is one. Undefined if they match. */
+/**
+ * Refuses an EtcdOperation whose `spec.clusterID` is not the cluster's current etcd cluster ID, or waits until there is
+ * one. Undefined if they match.
+ */
 export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
   const { clusterID, recoveries = [] } = status ?? {};
   const { clusterID: wanted = '' } = o.operation.spec;
@@ -32,7 +35,10 @@ const alreadyReplaced = ({ operation }: ObservedOperation, { clusterID, operatio
     ? `a deleted operation with the same name has already replaced the etcd cluster ${clusterID}. status.bootstrap of the cluster says which data it has now`
     : `another operation has already replaced the etcd cluster ${clusterID}`;
 
-/** The entry in `status.recoveries` which says that this very operation has replaced the cluster's data. Undefined before that. */
+/**
+ * The entry in `status.recoveries` which says that this very operation has replaced the cluster's data. Undefined
+ * before that.
+ */
 export const ownRecovery = ({ operation }: ObservedOperation, { status }: EtcdCluster): RecoveryStatus | undefined =>
   status?.recoveries?.find(
     (each) => each.clusterID === operation.spec.clusterID && isOwnRecovery(each, operationIdentityOf(operation)),
@@ -57,7 +63,10 @@ export function whyRestricted({ operation }: ObservedOperation, cluster: EtcdClu
 /** The message for an operation whose EtcdCluster was deleted and created again meanwhile. */
 const recreatedMessage = 'The EtcdCluster was deleted and created again before this operation was complete.';
 
-/** The result of a Restore or RecoverQuorum operation that has given the cluster other data. Undefined until the cluster has it. */
+/**
+ * The result of a Restore or RecoverQuorum operation that has given the cluster other data. Undefined until the cluster
+ * has it.
+ */
 export function progressAfterDataReplaced(
   { status }: EtcdCluster,
   data: string,
@@ -106,7 +115,10 @@ export function whyClusterUnavailable({ metadata, spec, status }: EtcdCluster): 
 export const whyPaused = ({ status }: EtcdCluster): OperationProgress | undefined =>
   status?.phase === 'Paused' ? waitingProgress('ClusterPaused', 'the cluster is paused') : undefined;
 
-/** Refuses an EtcdOperation whose `spec.member` is not in the cluster: member names are never reused. Not while the status lists no members yet. */
+/**
+ * Refuses an EtcdOperation whose `spec.member` is not in the cluster: member names are never reused. Not while the
+ * status lists no members yet.
+ */
 export function whyNoMember(
   { status }: EtcdCluster,
   member: string | undefined,

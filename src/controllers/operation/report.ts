@@ -1,4 +1,5 @@
-// The status of an operation, from an observation and its plan. By kstatus an operation is Ready when it is complete. Pure.
+// The status of an operation, from an observation and its plan. By kstatus an operation is Ready when it is complete.
+// Pure.
 import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
 import type { EtcdOperationStatus, OperationResult } from '../../crd/schema/etcdoperation.ts';
 import { truncate } from '../../values/sentence.ts';
@@ -13,7 +14,9 @@ import type { OperationProgress } from './progress.ts';
 export const reportOperation = (o: ObservedOperation, plan: OperationPlan): EtcdOperationStatus =>
   plan.kind === 'over' || plan.kind === 'delete' ? withObservedGeneration(o) : progressStatus(o, plan);
 
-/** Builds the status of an unfinished or just finished EtcdOperation from its progress: times, result and conditions. */
+/**
+ * Builds the status of an unfinished or just finished EtcdOperation from its progress: times, result and conditions.
+ */
 function progressStatus({ operation, cluster, now }: ObservedOperation, plan: OperationProgress): EtcdOperationStatus {
   const result = resultByKind[plan.kind];
   const isOver = result !== undefined;

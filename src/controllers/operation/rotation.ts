@@ -1,5 +1,5 @@
-// The progress of a RotateCertificates. The controller of certificates creates other CAs. Complete when members trust no CA that is older than the
-// operation: a certificate that somebody has copied then no longer works. Pure.
+// The progress of a RotateCertificates. The controller of certificates creates other CAs. Complete when members trust
+// no CA that is older than the operation: a certificate that somebody has copied then no longer works. Pure.
 import { isRotationReason } from '../../crd/helpers/rotation-notice.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -26,8 +26,8 @@ export function rotateCertificatesProgress(
 }
 
 /**
- * The progress of an unfinished RotateCertificates. Includes the cluster's `status.plan` only during a rollout, or if the
- * cluster is stalled, paused or the like.
+ * The progress of an unfinished RotateCertificates. Includes the cluster's `status.plan` only during a rollout, or if
+ * the cluster is stalled, paused or the like.
  * Between the rolling restarts, that plan is about other work.
  */
 function openRotationProgress(cluster: EtcdCluster): OperationProgress {

@@ -1,4 +1,5 @@
-// The progress of a Switch. The rule `switch` does the work, and notes each stage in `status.switch` of the cluster. Pure.
+// The progress of a Switch. The rule `switch` does the work, and notes each stage in `status.switch` of the cluster.
+// Pure.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { operationIdentityOf, isOwnSwitch, type OperationIdentity } from '../../crd/helpers/operation-note.ts';
 import type { SwitchStatus } from '../../crd/schema/switch.ts';
@@ -57,11 +58,15 @@ function permanentRefusal(
 
 /**
  * How long a Switch operation waits for its cutover to begin, before it is refused.
- * Longer than `switchStartDeadlineMs`, so the cluster controller never begins a cutover that is being refused at the same time.
+ * Longer than `switchStartDeadlineMs`, so the cluster controller never begins a cutover that is being refused at the
+ * same time.
  */
 const beginTimeoutMs = switchStartDeadlineMs + 5_000;
 
-/** The progress of a Switch before its cutover: it waits for ReadyToSwitch, and is refused after the timeout or without a standby. */
+/**
+ * The progress of a Switch before its cutover: it waits for ReadyToSwitch, and is refused after the timeout or without
+ * a standby.
+ */
 function progressBeforeBegin({ operation, now }: ObservedOperation, { status }: EtcdCluster): OperationProgress {
   const ready = status?.conditions?.find(({ type }) => type === 'ReadyToSwitch');
   if (ready === undefined) return refusedProgress('NoStandby', 'the cluster follows no source (spec.standby)');

@@ -1,5 +1,6 @@
-// The reconcile that the small controllers share: observe → plan → report → act. A controller is a record of what it does in each of these, and
-// `startController` runs it. The status is written first, under the resourceVersion that was read. So two operators never do the same twice.
+// The reconcile that the small controllers share: observe → plan → report → act. A controller is a record of what it
+// does in each of these, and `startController` runs it. The status is written first, under the resourceVersion that was
+// read. So two operators never do the same twice.
 import type { Condition } from '../../crd/schema/status.ts';
 import { dispositionOf, isTerminatingNamespaceError, KubeError } from '../../errors.ts';
 import type { EventContent } from '../../kube/events.ts';
@@ -40,7 +41,10 @@ export interface ControllerDefinition<K extends Subject, O extends Record<K, Wit
   readonly kind: Kind<O[K]>;
   /** Other objects whose changes cause a reconcile. */
   readonly related?: readonly RelatedWatch[];
-  /** For so many milliseconds, the object that a watch reports needs no reconcile. For kinds with thousands of finished objects. */
+  /**
+   * For so many milliseconds, the object that a watch reports needs no reconcile. For kinds with thousands of finished
+   * objects.
+   */
   readonly restsMs?: (object: O[K], change: WatchChangeType) => number;
   /** Adjusts a requeue delay to the load. `open`: how many objects have a running or scheduled reconcile. */
   readonly paced?: (ms: number, open: number) => number;
@@ -54,9 +58,14 @@ export interface ControllerDefinition<K extends Subject, O extends Record<K, Wit
   readonly event: (plan: P, status: O[K]['status']) => EventContent | undefined;
   /** All writes besides the status. The object has the resourceVersion of the last write. */
   readonly act: (writer: GuardedWriter, object: O[K], plan: P) => Promise<void>;
-  /** The status follows the act, and can have its result. Only for writes that do no harm if two operators make them. */
+  /**
+   * The status follows the act, and can have its result. Only for writes that do no harm if two operators make them.
+   */
   readonly actsFirst?: true;
-  /** Kubernetes has refused a write of `act`, for a quota or a policy for example. Undefined: the status stays, and the reconcile fails. */
+  /**
+   * Kubernetes has refused a write of `act`, for a quota or a policy for example. Undefined: the status stays, and the
+   * reconcile fails.
+   */
   readonly afterRefusal?: (o: O, plan: P, refusal: KubeError) => AfterRefusal<P> | undefined;
   /** Milliseconds until the next reconcile. Undefined: only after a change. */
   readonly nextPassMs: (o: O, plan: P) => number | undefined;
@@ -164,7 +173,10 @@ async function reportAndAct<K extends Subject, O extends Record<K, WithCondition
   return plan;
 }
 
-/** Whether Kubernetes has refused a write in a way that belongs in the status. Not for a namespace that is being deleted. */
+/**
+ * Whether Kubernetes has refused a write in a way that belongs in the status. Not for a namespace that is being
+ * deleted.
+ */
 const isReportableRefusal = (error: unknown): error is KubeError =>
   error instanceof KubeError && dispositionOf(error) === 'retrySlowly' && !isTerminatingNamespaceError(error);
 

@@ -1,4 +1,5 @@
-// The loop of every controller: watches fill a work queue, and the queue runs reconciles, one at a time for each object.
+// The loop of every controller: watches fill a work queue, and the queue runs reconciles, one at a time for each
+// object.
 import { isTerminatingNamespaceError, isKubeRejection, isTooLarge, ThrottledError } from '../../errors.ts';
 import type { BackOff } from '../../values/backoff.ts';
 import { monotonicClock } from '../../kube/clock.ts';
@@ -39,9 +40,15 @@ export interface LoopOptions {
   readonly onChange: WatcherOptions['onChange'];
   /** A watch broke and is open again: changes were possibly missed. */
   readonly onGap?: () => void;
-  /** Kubernetes refuses the Lease of the namespace, so this object is not reconciled. Resolves to whether it exists. Default: as watched. */
+  /**
+   * Kubernetes refuses the Lease of the namespace, so this object is not reconciled. Resolves to whether it exists.
+   * Default: as watched.
+   */
   readonly onRefused?: (key: string, refusal: Error) => Promise<boolean>;
-  /** Another replica can work on this object now, or it gets no last reconcile: the controller forgets it, and removes its metrics. */
+  /**
+   * Another replica can work on this object now, or it gets no last reconcile: the controller forgets it, and removes
+   * its metrics.
+   */
   readonly onLeft?: (key: string) => void;
   /** Reconciles the object with this key, `namespace/name`. A throw lets the key back off. */
   readonly pass: (key: string) => Promise<void>;
@@ -63,15 +70,17 @@ export interface ControllerLoop extends Controller {
   readonly size: () => number;
 }
 
-/** How long a reconcile may make no progress before it counts as stuck. Twice the longest fixed deadline of one call. */
+/**
+ * How long a reconcile may make no progress before it counts as stuck. Twice the longest fixed deadline of one call.
+ */
 const stuckAfterMs = 120_000;
 
 /** By key: the request counts of each running reconcile. */
 type RunningReconciles = Map<string, RequestCounts>;
 
 /**
- * Names a reconcile in which no call has ended for too long. Its total time does not count: a slow member or a slow node prolongs it, and a restart of the
- * operator helps with neither.
+ * Names a reconcile in which no call has ended for too long. Its total time does not count: a slow member or a slow
+ * node prolongs it, and a restart of the operator helps with neither.
  */
 function findStuckReconcile(subject: LoopOptions['subject'], reconciles: RunningReconciles): string | undefined {
   for (const [key, { progressAt, longDeadlineMs = 0 }] of reconciles) {
@@ -91,7 +100,10 @@ const terminatingNamespaceRetryMs = 5_000;
 /** Retry delay after a list that was too large. The client remembers that refusal for half of this time. */
 const tooLargeRetryMs = 60_000;
 
-/** Runs the reconcile. After a refusal that a back-off does not help with, resolves to the milliseconds until the next one. Throws other errors. */
+/**
+ * Runs the reconcile. After a refusal that a back-off does not help with, resolves to the milliseconds until the next
+ * one. Throws other errors.
+ */
 async function reconcileOrDefer(shared: ControllerOptions, { pass, watches }: LoopOptions, key: string) {
   try {
     await pass(key);
@@ -104,7 +116,10 @@ async function reconcileOrDefer(shared: ControllerOptions, { pass, watches }: Lo
   }
 }
 
-/** Decides who reconciles the key: another process can have the Lease of the namespace. A deleted object does not wait for a refused Lease. */
+/**
+ * Decides who reconciles the key: another process can have the Lease of the namespace. A deleted object does not wait
+ * for a refused Lease.
+ */
 async function whereToReconcile(
   key: string,
   worksIn: ControllerOptions['worksIn'],
@@ -153,7 +168,8 @@ function createQueue(
       return kube.pressure?.workers(all, priority) ?? all;
     },
     priorityOf,
-    // Without open requests, it waits for members, up to nine seconds. A reconcile that waits for the API server keeps its worker: all need that server.
+    // Without open requests, it waits for members, up to nine seconds. A reconcile that waits for the API server keeps
+    // its worker: all need that server.
     waitsAlone: (key) => spent.get(key)?.openRequests === 0,
     retryAfterMs: (error) => (error instanceof ThrottledError ? error.retryAfterMs : 0),
     ...(backOff === undefined ? {} : { backOff: () => backOff }),

@@ -1,5 +1,5 @@
-// Each replica watches all namespaces, and reconciles only in its shards. Other keys are parked here until their shard opens.
-// So a replica that gets a shard lists nothing again, and knows at once which clusters are unhealthy.
+// Each replica watches all namespaces, and reconciles only in its shards. Other keys are parked here until their shard
+// opens. So a replica that gets a shard lists nothing again, and knows at once which clusters are unhealthy.
 import type { Clock } from '../../kube/clock.ts';
 import type { NamespacePredicate, Shards } from '../../kube/sharding/owned-shards.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
@@ -16,7 +16,10 @@ export interface ParkingOptions {
   readonly onLeft: ((key: string) => void) | undefined;
 }
 
-/** How long a key without an object is kept. By then, the objects that belonged to a deleted one are gone too, and its last reconcile is over. */
+/**
+ * How long a key without an object is kept. By then, the objects that belonged to a deleted one are gone too, and its
+ * last reconcile is over.
+ */
 const missingKeyExpiryMs = 300_000;
 
 /** Holds back the keys of shards that this replica does not own, and enqueues them when their shard opens. */
@@ -29,7 +32,9 @@ export class ParkedKeys {
   readonly #received = new Set<string>();
   /** The keys whose objects the watch has reported. */
   readonly #existing = new Set<string>();
-  /** Since when each other key has had no object, the oldest first. A label can name any object, so these keys expire. */
+  /**
+   * Since when each other key has had no object, the oldest first. A label can name any object, so these keys expire.
+   */
   readonly #missing = new Map<string, { readonly since: number; readonly isDeleted: boolean }>();
 
   constructor(options: ParkingOptions) {

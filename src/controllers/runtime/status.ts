@@ -1,5 +1,5 @@
-// Writes the status of an object under the resourceVersion that was read. This protects two operators from each other: the one with the older
-// view gets a Conflict, and observes again.
+// Writes the status of an object under the resourceVersion that was read. This protects two operators from each other:
+// the one with the older view gets a Conflict, and observes again.
 import { annotations } from '../../crd/labels.ts';
 import { KubeError } from '../../errors.ts';
 import { orAbsent, ignoreRefusal } from '../../kube/absent.ts';
@@ -39,7 +39,10 @@ export async function writeStatus<T extends KubeObject & { readonly status?: unk
   return withoutManagedFields({ ...object, metadata: written.metadata, status: written.status });
 }
 
-/** Writes the status, and retries without newer fields if it is invalid. An operator that is not allowed to read CRDs can run on those of an earlier release. */
+/**
+ * Writes the status, and retries without newer fields if it is invalid. An operator that is not allowed to read CRDs
+ * can run on those of an earlier release.
+ */
 export async function writeStatusWithCRDFallback<
   T extends KubeObject & { readonly status?: unknown },
   S extends T['status'],
@@ -54,8 +57,8 @@ export async function writeStatusWithCRDFallback<
 }
 
 /**
- * Writes an annotation, by default the part of the status that a backup of the object keeps (crd/helpers/origin.ts). A policy or an older role that refuses
- * this stops no work.
+ * Writes an annotation, by default the part of the status that a backup of the object keeps (crd/helpers/origin.ts). A
+ * policy or an older role that refuses this stops no work.
  */
 export async function writeAnnotation<T extends KubeObject>(
   kube: Kube,

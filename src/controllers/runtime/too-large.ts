@@ -29,7 +29,10 @@ interface Status {
 /** An object on which TooManyObjects can be reported. */
 type Reported = KubeObject & { readonly status?: Status | undefined };
 
-/** Reports TooManyObjects in an Event and in the conditions. For an EtcdCluster only the Event: its status belongs to the cluster controller. */
+/**
+ * Reports TooManyObjects in an Event and in the conditions. For an EtcdCluster only the Event: its status belongs to
+ * the cluster controller.
+ */
 export async function reportTooLarge(
   { kube, writer, mayWrite, events }: ControllerOptions,
   kind: Kind<Reported>,
@@ -47,8 +50,9 @@ export async function reportTooLarge(
 }
 
 /**
- * The conditions with which a schedule or a user is no longer Ready, and an open snapshot or operation is Stalled. Undefined: only the Event
- * tells it. A result stays as it is, and a snapshot or operation without conditions counts as one that the operator has never seen.
+ * The conditions with which a schedule or a user is no longer Ready, and an open snapshot or operation is Stalled.
+ * Undefined: only the Event tells it. A result stays as it is, and a snapshot or operation without conditions counts as
+ * one that the operator has never seen.
  */
 function tooLargeConditions(object: Reported, refusal: KubeError, now: number): Condition[] | undefined {
   const { conditions, completionTime, result } = { ...object.status };

@@ -1,5 +1,5 @@
-// What the operator keeps of an object that the API server sends. Users can add 256 KiB of annotations and a megabyte of labels to each object, and
-// `managedFields` are up to half of its bytes. Pure.
+// What the operator keeps of an object that the API server sends. Users can add 256 KiB of annotations and a megabyte
+// of labels to each object, and `managedFields` are up to half of its bytes. Pure.
 import { apiVersion } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { exportedOrigin, veleroRestoreLabel } from '../../crd/helpers/origin.ts';
@@ -17,7 +17,10 @@ const operatorLabels: ReadonlySet<string> = new Set([...Object.values(labels), v
 const pick = (all: Readonly<Record<string, string>>, names: ReadonlySet<string>): Record<string, string> =>
   Object.fromEntries([...names].flatMap((name) => (all[name] === undefined ? [] : [[name, all[name]]])));
 
-/** Drops `managedFields`, and from our own kinds the labels and annotations of others. Other kinds keep theirs: the spec can set them. */
+/**
+ * Drops `managedFields`, and from our own kinds the labels and annotations of others. Other kinds keep theirs: the spec
+ * can set them.
+ */
 export function trimObject<T extends KubeObject>(object: T): T {
   // The times in the managedFields of a Lease are the only ones of the API server's own clock.
   if (object.kind === 'Lease') return object;

@@ -8,7 +8,10 @@ import { durationMs } from '../../values/duration.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { baseIntervalMs, isBase, isReplayTooLong, isUsableBaseSnapshot, snapshotTakenAt } from '../shared/bases.ts';
 
-/** The EtcdSnapshots that retention must keep, because point-in-time recovery starts from them. `all`: those of the cluster, of any schedule or of none. */
+/**
+ * The EtcdSnapshots that retention must keep, because point-in-time recovery starts from them. `all`: those of the
+ * cluster, of any schedule or of none.
+ */
 export function neededBases(cluster: EtcdCluster | undefined, all: readonly EtcdSnapshot[]): ReadonlySet<EtcdSnapshot> {
   const keep = cluster?.spec.backup?.history?.keep;
   if (cluster === undefined || keep === undefined) return new Set();
@@ -38,7 +41,10 @@ function neededAmong(
   ];
 }
 
-/** The bases from the oldest one of the recovery window on. Until the status has a window, it can begin `keep` before the newest snapshot. */
+/**
+ * The bases from the oldest one of the recovery window on. Until the status has a window, it can begin `keep` before
+ * the newest snapshot.
+ */
 function basesSinceOldest(bases: readonly EtcdSnapshot[], { from, oldestBase }: BackupStatus, keepMs: number) {
   const named = bases.findIndex(({ status }) => status?.location?.manifest === oldestBase);
   if (named >= 0) return bases.slice(named);
@@ -48,8 +54,9 @@ function basesSinceOldest(bases: readonly EtcdSnapshot[], { from, oldestBase }: 
 }
 
 /**
- * Chooses the base snapshots to keep: the oldest one, and the fewest others that leave a base for each day and no replay that is too long.
- * The operator has taken none of its own for these times. Without them, no old write could ever be deleted.
+ * Chooses the base snapshots to keep: the oldest one, and the fewest others that leave a base for each day and no
+ * replay that is too long. The operator has taken none of its own for these times. Without them, no old write could
+ * ever be deleted.
  */
 function minimalChain(cluster: EtcdCluster, bases: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
   const chain: EtcdSnapshot[] = [];
@@ -61,7 +68,9 @@ function minimalChain(cluster: EtcdCluster, bases: readonly EtcdSnapshot[]): rea
   return chain;
 }
 
-/** Whether two snapshots of one etcd cluster are close enough, in time and in revisions, to need no base between them. */
+/**
+ * Whether two snapshots of one etcd cluster are close enough, in time and in revisions, to need no base between them.
+ */
 function isWithinBaseInterval(cluster: EtcdCluster, from: EtcdSnapshot, to: EtcdSnapshot): boolean {
   const spanMs = snapshotTakenAt(to) - snapshotTakenAt(from);
   // Only the recorder knows the bytes.
@@ -74,7 +83,10 @@ function isWithinBaseInterval(cluster: EtcdCluster, from: EtcdSnapshot, to: Etcd
 /** The etcd revision of an EtcdSnapshot. Zero if its status has none. */
 const revisionOf = ({ status }: EtcdSnapshot): number => Number(status?.revision ?? 0);
 
-/** The tolerance for comparing the times of snapshots with the recovery window: the status is up to a minute old, and clocks differ. */
+/**
+ * The tolerance for comparing the times of snapshots with the recovery window: the status is up to a minute old, and
+ * clocks differ.
+ */
 const windowToleranceMs = 300_000;
 
 /**

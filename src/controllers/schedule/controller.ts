@@ -33,8 +33,8 @@ export const scheduleController: ControllerDefinition<'schedule', ObservedSchedu
   report: reportSchedule,
   event: (_, status) => scheduleEvent(status),
   act: actOnSchedule,
-  // A run counts only when its snapshot exists. Two operators cannot do the same twice: the name of a snapshot is unique for its run, and a
-  // deletion names the UID.
+  // A run counts only when its snapshot exists. Two operators cannot do the same twice: the name of a snapshot is
+  // unique for its run, and a deletion names the UID.
   actsFirst: true,
   afterRefusal: (_, plan, refusal) => ({ plan: { ...plan, refusal }, fails: true }),
   nextPassMs: nextScheduleReconcileMs,
@@ -107,7 +107,10 @@ async function executeScheduleStep(kube: Kube, schedule: EtcdSnapshotSchedule, s
   await kube.delete(etcdSnapshots, { namespace, name }, uid);
 }
 
-/** Creates the snapshot unless it exists. Its name says when it was due, so no run happens twice, also if an operator stopped right after this write. */
+/**
+ * Creates the snapshot unless it exists. Its name says when it was due, so no run happens twice, also if an operator
+ * stopped right after this write.
+ */
 async function createOnce(kube: Kube, snapshot: EtcdSnapshot): Promise<void> {
   try {
     await kube.create(etcdSnapshots, snapshot);

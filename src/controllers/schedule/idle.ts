@@ -1,4 +1,5 @@
-// Tracks which schedules are idle. Until its next run, such a schedule needs no request: watches report a change of its cluster or of a snapshot.
+// Tracks which schedules are idle. Until its next run, such a schedule needs no request: watches report a change of its
+// cluster or of a snapshot.
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
@@ -36,7 +37,10 @@ export class IdleSchedules {
     else this.wake(key);
   }
 
-  /** Makes the schedule idle until its next run, if it has nothing to do. With something to delete, it waits for a restore or for another deletion. */
+  /**
+   * Makes the schedule idle until its next run, if it has nothing to do. With something to delete, it waits for a
+   * restore or for another deletion.
+   */
   endReconcile({ now, schedule, restoring }: ObservedSchedule, { step, refusal, next = Infinity }: SchedulePlan): void {
     const key = objectKeyOf(schedule);
     const isIdle = step === undefined && refusal === undefined && restoring === undefined;
@@ -69,7 +73,10 @@ export class IdleSchedules {
     return this.#schedulesOf(key);
   }
 
-  /** The schedules that a snapshot affects. Only a watch that begins reports a finished snapshot as added. Those of others count when they are finished. */
+  /**
+   * The schedules that a snapshot affects. Only a watch that begins reports a finished snapshot as added. Those of
+   * others count when they are finished.
+   */
   onSnapshotChange({ metadata, spec, status }: EtcdSnapshot, change: WatchChangeType): readonly string[] {
     const { namespace = '', labels: its = {} } = metadata ?? {};
     const own = (its[labels.schedule] ?? '') === '' ? [] : [joinKey(namespace, its[labels.schedule] ?? '')];

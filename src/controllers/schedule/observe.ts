@@ -12,7 +12,10 @@ import { listSnapshotsBeingRestored } from '../shared/restored.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { snapshotsToDelete } from './snapshots.ts';
 
-/** Reads a schedule, its cluster and their snapshots. Undefined if the schedule does not exist, or is being deleted. Its snapshots stay. */
+/**
+ * Reads a schedule, its cluster and their snapshots. Undefined if the schedule does not exist, or is being deleted. Its
+ * snapshots stay.
+ */
 export async function observeSchedule(
   { kube, now }: ReconcileSources,
   at: Required<Name>,

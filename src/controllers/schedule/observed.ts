@@ -12,7 +12,10 @@ export interface ObservedSchedule {
   readonly cluster?: EtcdCluster;
   /** The EtcdSnapshots of this schedule, without those that are being deleted. */
   readonly snapshots: readonly EtcdSnapshot[];
-  /** The other EtcdSnapshots of the cluster, for example those that people create. They count as backups, and the schedule never deletes them. */
+  /**
+   * The other EtcdSnapshots of the cluster, for example those that people create. They count as backups, and the
+   * schedule never deletes them.
+   */
   readonly others: readonly EtcdSnapshot[];
   /** The names of EtcdSnapshots that are being restored. They stay until then. */
   readonly restoring?: readonly string[];

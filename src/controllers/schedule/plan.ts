@@ -56,7 +56,10 @@ export function planSchedule(o: ObservedSchedule): SchedulePlan {
   return planIfRestricted(o, o.cluster) ?? withZoneAdvice(o, planActiveSchedule(o));
 }
 
-/** Stalls a schedule whose template the cluster's restrictions forbid. Each EtcdSnapshot would be refused too; this tells at once, not at the next run. */
+/**
+ * Stalls a schedule whose template the cluster's restrictions forbid. Each EtcdSnapshot would be refused too; this
+ * tells at once, not at the next run.
+ */
 function planIfRestricted({ schedule }: ObservedSchedule, cluster: EtcdCluster): SchedulePlan | undefined {
   const violation = violationOf(restrictionsOf(cluster), schedule.spec.template.spec);
   if (violation === undefined) return undefined;
@@ -79,7 +82,10 @@ function whyNoData(
   return isStandbyBeforeTakeover(cluster) ? { reason: 'Following', message } : undefined;
 }
 
-/** Why a schedule's spec is invalid although admission has let it through: a day that never comes, or a time zone that this operator does not know. */
+/**
+ * Why a schedule's spec is invalid although admission has let it through: a day that never comes, or a time zone that
+ * this operator does not know.
+ */
 function specProblemOf({ schedule: { spec } }: ObservedSchedule): string | undefined {
   if (!isValidSchedule(spec.schedule)) return messages.scheduleForm;
   return isKnownTimeZone(spec.timeZone) ? undefined : messages.scheduleTimeZone;
@@ -109,7 +115,8 @@ function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | 
 
 /**
  * Whether a recent deletion of one of the schedule's snapshots still runs.
- * A Pod deletes the data of each snapshot, so there is one at a time. If a store refuses that, the others do not wait for long.
+ * A Pod deletes the data of each snapshot, so there is one at a time. If a store refuses that, the others do not wait
+ * for long.
  */
 const isDeleting = ({ now, deletingSince }: ObservedSchedule): boolean =>
   deletingSince !== undefined && now - deletingSince < deletionWaitMs;
@@ -134,7 +141,10 @@ function dueRun(o: ObservedSchedule): number | undefined {
   return isInTime && newest > (lastRun(o) ?? createdAt(o)) ? newest : undefined;
 }
 
-/** The time of the run that `spec.immediate` asks for: after the schedule's creation, and after a restore, whose new etcd cluster has no snapshot yet. */
+/**
+ * The time of the run that `spec.immediate` asks for: after the schedule's creation, and after a restore, whose new
+ * etcd cluster has no snapshot yet.
+ */
 function immediateRun(o: ObservedSchedule): number | undefined {
   const { spec, status } = o.schedule;
   if (!spec.immediate) return undefined;
@@ -161,7 +171,10 @@ const minuteMs = 60_000;
 const createdAt = ({ schedule: { metadata } }: ObservedSchedule): number =>
   parseTimeMs(metadata?.creationTimestamp ?? '');
 
-/** The time of a schedule's last run, unless it is in the future: a clock that was wrong for a while must not stop the schedule until that time comes. */
+/**
+ * The time of a schedule's last run, unless it is in the future: a clock that was wrong for a while must not stop the
+ * schedule until that time comes.
+ */
 function lastRun({ now, schedule: { status } }: ObservedSchedule): number | undefined {
   const last = parseTimeMs(status?.lastScheduleTime ?? '');
   return last <= now ? last : undefined;
@@ -188,7 +201,10 @@ function healthOf(o: ObservedSchedule): SchedulePlan {
   return { state: 'failing', reason, message: `EtcdSnapshot ${last.metadata?.name ?? ''}: ${why}` };
 }
 
-/** A message if the next snapshot has no destination. Otherwise only the next run would tell, and that is often at night. */
+/**
+ * A message if the next snapshot has no destination. Otherwise only the next run would tell, and that is often at
+ * night.
+ */
 const missingDestinationNotice = ({ schedule, cluster }: ObservedSchedule): Partial<SchedulePlan> =>
   (schedule.spec.template.spec.destination ?? cluster?.spec.backup?.destination) === undefined
     ? {
@@ -197,7 +213,10 @@ const missingDestinationNotice = ({ schedule, cluster }: ObservedSchedule): Part
       }
     : {};
 
-/** A message if this cluster has no good snapshot: earlier ones are possibly of another. The cluster's condition BackedUp sends people here. */
+/**
+ * A message if this cluster has no good snapshot: earlier ones are possibly of another. The cluster's condition
+ * BackedUp sends people here.
+ */
 const missingSnapshotNotice = (o: ObservedSchedule): Partial<SchedulePlan> =>
   newestGoodSnapshots(o).good === undefined
     ? { message: 'This cluster has no good snapshot yet. The operator takes the next one on schedule.' }

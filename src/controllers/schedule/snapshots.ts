@@ -25,7 +25,10 @@ export const hasFailedVerification = ({ status }: EtcdSnapshot): boolean =>
 const newestFirst = (snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] =>
   snapshots.toSorted((a, b) => snapshotTakenAt(b) - snapshotTakenAt(a));
 
-/** The snapshots that count as runs. One that came back from a backup, and has not found its data, holds up no run and says nothing about the schedule. */
+/**
+ * The snapshots that count as runs. One that came back from a backup, and has not found its data, holds up no run and
+ * says nothing about the schedule.
+ */
 const countedRuns = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
   o.snapshots.filter((snapshot) => isComplete(snapshot) || !needsRediscovery(snapshot, o));
 
@@ -52,7 +55,10 @@ export function activeSnapshotProblem(
   return { reason, message: `EtcdSnapshot ${metadata?.name ?? ''}: ${status?.message ?? ''}` };
 }
 
-/** An unfinished snapshot that differs from the template just after an edit of the schedule. Later, a person can change the snapshot alone. */
+/**
+ * An unfinished snapshot that differs from the template just after an edit of the schedule. Later, a person can change
+ * the snapshot alone.
+ */
 export function findOutdatedSnapshot(o: ObservedSchedule): EtcdSnapshot | undefined {
   const { metadata, status } = o.schedule;
   if (status === undefined || status.observedGeneration === metadata?.generation) return undefined;
@@ -70,7 +76,10 @@ export const lastFinishedSnapshot = (o: ObservedSchedule): EtcdSnapshot | undefi
  */
 const isHistoryBase = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?.[labels.baseOf] !== undefined;
 
-/** The newest good snapshot of this very cluster, and the newest verified one. A deleted cluster with the same name had other data. */
+/**
+ * The newest good snapshot of this very cluster, and the newest verified one. A deleted cluster with the same name had
+ * other data.
+ */
 export function newestGoodSnapshots({ cluster, schedule, snapshots, others }: ObservedSchedule) {
   const good = newestFirst([...snapshots, ...others.filter((each) => !isHistoryBase(each))]).filter(
     (snapshot) =>
@@ -83,7 +92,10 @@ export function newestGoodSnapshots({ cluster, schedule, snapshots, others }: Ob
   return { good: good[0], verified: good.find(isVerified) };
 }
 
-/** A schedule's snapshots to delete, the oldest first: those that neither its retention nor a continuous backup needs, and old failures. */
+/**
+ * A schedule's snapshots to delete, the oldest first: those that neither its retention nor a continuous backup needs,
+ * and old failures.
+ */
 export function snapshotsToDelete(o: ObservedSchedule): readonly EtcdSnapshot[] {
   const {
     schedule: { spec },
@@ -107,8 +119,8 @@ export function snapshotsToDelete(o: ObservedSchedule): readonly EtcdSnapshot[] 
 }
 
 /**
- * Whether a failed snapshot can be cleaned up. Not one that came back from a backup and has not found its data: it is the only trace of that data, and a person
- * can still correct its destination.
+ * Whether a failed snapshot can be cleaned up. Not one that came back from a backup and has not found its data: it is
+ * the only trace of that data, and a person can still correct its destination.
  */
 const isFailedRun = (snapshot: EtcdSnapshot): boolean => isFailed(snapshot) && !isMarkedForRediscovery(snapshot);
 

@@ -1,4 +1,5 @@
-// Which EtcdSnapshots can be a base of the history of a cluster: a point-in-time recovery starts with one, and replays the writes after it. Pure.
+// Which EtcdSnapshots can be a base of the history of a cluster: a point-in-time recovery starts with one, and replays
+// the writes after it. Pure.
 import { clusterPrefix } from '../../agent/protocol/names.ts';
 import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
 import { earlierClusterIDs } from '../../crd/helpers/recovery.ts';
@@ -11,8 +12,8 @@ import { wholeQuantity } from '../../values/quantity.ts';
 import { parseTimeMs } from '../../values/time.ts';
 
 /**
- * Whether point-in-time recovery can start from the snapshot: it has succeeded, has sound data of this very EtcdCluster,
- * and is in the continuous backup's folder.
+ * Whether point-in-time recovery can start from the snapshot: it has succeeded, has sound data of this very
+ * EtcdCluster, and is in the continuous backup's folder.
  */
 export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean {
   const { result, location, clusterID = '', contains } = status ?? {};
@@ -23,11 +24,17 @@ export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean 
   );
 }
 
-/** Whether the status can offer the EtcdSnapshot as a base of the continuous backup: the store has its data, and the backup's keys decrypt it. */
+/**
+ * Whether the status can offer the EtcdSnapshot as a base of the continuous backup: the store has its data, and the
+ * backup's keys decrypt it.
+ */
 export const isUsableBaseSnapshot = (cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
   isBase(cluster, snapshot) && !isDataMissing(snapshot) && hasKeysOfHistory(cluster, snapshot);
 
-/** Whether each encryption key of the continuous backup decrypts the snapshot. A snapshot can have its own `encryption`, such as an offline key. */
+/**
+ * Whether each encryption key of the continuous backup decrypts the snapshot. A snapshot can have its own `encryption`,
+ * such as an offline key.
+ */
 export function hasKeysOfHistory(cluster: EtcdCluster, { spec }: EtcdSnapshot): boolean {
   const own = spec.encryption?.recipients ?? [];
   const ofHistory = cluster.spec.backup?.encryption?.recipients ?? [];
@@ -57,7 +64,10 @@ export const baseIntervalMs = 24 * 3_600_000;
 export const databaseGigabytes = ({ status }: EtcdCluster): number =>
   Math.max(0, ...(status?.members ?? []).map(({ dbSize = '' }) => wholeQuantity(dbSize) ?? 0)) / 1e9;
 
-/** The amount of recorded writes that a point-in-time recovery replays after a base snapshot: transactions, bytes and time span. */
+/**
+ * The amount of recorded writes that a point-in-time recovery replays after a base snapshot: transactions, bytes and
+ * time span.
+ */
 interface Replay {
   readonly transactions: number;
   /** Compressed. */
@@ -70,15 +80,17 @@ interface Replay {
 const replayTransactionsPerMs = 6.4;
 /** The lowest measured speed at which recorded writes are replayed, in compressed bytes per millisecond. */
 const replayBytesPerMs = 10_000;
-/** The extra time that a replay needs for each encrypted segment of the continuous backup, because of its key exchange. */
+/**
+ * The extra time that a replay needs for each encrypted segment of the continuous backup, because of its key exchange.
+ */
 const encryptedSegmentMs = 4;
 
 /** The longest replay of recorded writes, for each GB of the database, before another base snapshot is justified. */
 const maxReplayMsPerGigabyte = 300_000;
 
 /**
- * Whether a replay takes long enough to justify another base: 5 minutes for each GB of the database, and at least 5 minutes. With a fixed limit, a
- * large and busy cluster would take one snapshot after another.
+ * Whether a replay takes long enough to justify another base: 5 minutes for each GB of the database, and at least 5
+ * minutes. With a fixed limit, a large and busy cluster would take one snapshot after another.
  */
 export function isReplayTooLong(cluster: EtcdCluster, { transactions, bytes, spanMs }: Replay): boolean {
   const { history, encryption } = cluster.spec.backup ?? {};

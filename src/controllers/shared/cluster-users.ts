@@ -1,6 +1,6 @@
 // Lists the EtcdUsers that name one cluster, without the namespaces that are too large to read.
-// Danger avoided: Kubernetes 1.30 cannot select EtcdUsers by their cluster, so a cluster lists those of all namespaces. One namespace could
-// make that list slow for every cluster, and delay its repairs.
+// Danger avoided: Kubernetes 1.30 cannot select EtcdUsers by their cluster, so a cluster lists those of all namespaces.
+// One namespace could make that list slow for every cluster, and delay its repairs.
 import { claimedUIDOf, clusterOfUser } from '../../crd/helpers/access.ts';
 import { maxUserBytes } from '../../crd/helpers/accounts.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -22,8 +22,9 @@ export const namesCluster = (user: EtcdUser, { metadata: { namespace = '', name 
   clusterOfUser(user).namespace === namespace && clusterOfUser(user).name === name;
 
 /**
- * The Kubernetes list options that find a cluster's EtcdUsers, and those with `otherUIDs`: one list for all namespaces, or one for each that is watched.
- * `skipped`: the other namespaces that are left out because their EtcdUsers exceed the size limit.
+ * The Kubernetes list options that find a cluster's EtcdUsers, and those with `otherUIDs`: one list for all namespaces,
+ * or one for each that is watched. `skipped`: the other namespaces that are left out because their EtcdUsers exceed the
+ * size limit.
  */
 export function userListOptions(
   { namespaces = [], sizes }: UserScopes,

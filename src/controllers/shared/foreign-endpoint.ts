@@ -1,4 +1,5 @@
-// The warning for an object whose agent sends credentials to an endpoint that is neither its cloud's nor its cluster's. Pure.
+// The warning for an object whose agent sends credentials to an endpoint that is neither its cloud's nor its cluster's.
+// Pure.
 import type { ConditionState } from '../../crd/conditions.ts';
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -6,10 +7,16 @@ import type { Condition } from '../../crd/schema/status.ts';
 import type { EventContent } from '../../kube/events.ts';
 import { restrictionsOf } from '../../crd/helpers/destination-policy.ts';
 
-/** The type and reason of the condition that warns of an unknown store endpoint. The condition exists only while it is True. */
+/**
+ * The type and reason of the condition that warns of an unknown store endpoint. The condition exists only while it is
+ * True.
+ */
 export const foreignEndpointReason = 'ForeignEndpoint';
 
-/** The ForeignEndpoint condition, or an empty record if there is no cause. `destinations`: those that the author of the object has chosen. */
+/**
+ * The ForeignEndpoint condition, or an empty record if there is no cause. `destinations`: those that the author of the
+ * object has chosen.
+ */
 export function foreignEndpointWarning(
   destinations: readonly (Destination | undefined)[],
   cluster: EtcdCluster | undefined,
@@ -22,7 +29,10 @@ export function foreignEndpointWarning(
   return { [foreignEndpointReason]: { status: 'True', reason: foreignEndpointReason, message } };
 }
 
-/** The ForeignEndpoint condition for schedules and operations. They start no agent without their cluster, and none for an endpoint that it restricts. */
+/**
+ * The ForeignEndpoint condition for schedules and operations. They start no agent without their cluster, and none for
+ * an endpoint that it restricts.
+ */
 export const foreignEndpointWarningIfUnrestricted = (
   destination: Destination | undefined,
   cluster: EtcdCluster | undefined,
@@ -35,7 +45,10 @@ const endpointOf = ({ s3, azure }: Destination): string | undefined => s3?.endpo
 /** The custom endpoint of a backup destination as a URL. The libraries of the stores use the same parser. */
 const urlOf = (destination: Destination): URL | undefined => URL.parse(endpointOf(destination) ?? '') ?? undefined;
 
-/** Whether a destination's custom endpoint is neither the cluster's own backup endpoint nor an official HTTPS host of S3 or Azure. */
+/**
+ * Whether a destination's custom endpoint is neither the cluster's own backup endpoint nor an official HTTPS host of S3
+ * or Azure.
+ */
 function isForeign(destination: Destination, ofCluster: Destination | undefined): boolean {
   if (endpointOf(destination) === undefined) return false;
   const url = urlOf(destination);
@@ -49,7 +62,10 @@ function isForeign(destination: Destination, ofCluster: Destination | undefined)
 const azureHost =
   /^[a-z\d-]+\.((privatelink\.)?blob\.core\.(windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)|z\d+\.blob\.storage\.azure\.net)$/;
 
-/** Matches the hosts of S3. Not all of amazonaws.com: anybody can run a server there, behind the names of EC2, load balancers or API Gateway. */
+/**
+ * Matches the hosts of S3. Not all of amazonaws.com: anybody can run a server there, behind the names of EC2, load
+ * balancers or API Gateway.
+ */
 const s3Host =
   /^([a-z\d-]+\.)*s3(-fips|-accelerate|-accesspoint)?(\.dualstack)?([.-][a-z]{2,4}(-[a-z]+)+-\d+(\.vpce)?)?\.amazonaws\.(com|com\.cn|eu)$/;
 
@@ -60,7 +76,10 @@ type Reported = { readonly conditions?: readonly Condition[] | undefined } | und
 export const findForeignEndpointCondition = (status: Reported): Condition | undefined =>
   status?.conditions?.find(({ type }) => type === foreignEndpointReason);
 
-/** The Warning Event about an unknown store endpoint: one when the condition ForeignEndpoint appears, and one for each other endpoint. */
+/**
+ * The Warning Event about an unknown store endpoint: one when the condition ForeignEndpoint appears, and one for each
+ * other endpoint.
+ */
 export function foreignEndpointEvent(before: Reported, after: Reported): EventContent | undefined {
   const warning = findForeignEndpointCondition(after);
   if (warning === undefined || warning.message === findForeignEndpointCondition(before)?.message) return undefined;

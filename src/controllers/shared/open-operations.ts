@@ -1,5 +1,6 @@
-// A namespace can have thousands of finished EtcdOperations, and Kubernetes 1.30 cannot leave them out of a list. So a controller lists them only
-// for a cluster that possibly has an open one. Danger avoided: an open operation is overlooked. So only a list proves that there is none.
+// A namespace can have thousands of finished EtcdOperations, and Kubernetes 1.30 cannot leave them out of a list. So a
+// controller lists them only for a cluster that possibly has an open one. Danger avoided: an open operation is
+// overlooked. So only a list proves that there is none.
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
 import { orAbsentOrForbidden } from '../../kube/absent.ts';
@@ -18,7 +19,10 @@ interface NamespaceState {
 /** Whether the EtcdOperation is not complete yet. */
 const isOpen = ({ status }: EtcdOperation): boolean => status?.completionTime === undefined;
 
-/** Whether a watch event needs a reconcile. False for a finished operation that a new watch reports, and for its deletion. */
+/**
+ * Whether a watch event needs a reconcile. False for a finished operation that a new watch reports, and for its
+ * deletion.
+ */
 export const isRelevantOperationChange = (operation: EtcdOperation, change: WatchChangeType): boolean =>
   isOpen(operation) || change === 'MODIFIED';
 
@@ -49,7 +53,10 @@ export class OpenOperations {
     this.#namespaces.delete(namespaceOfKey(key));
   }
 
-  /** The open operations of a cluster. None without the CRD, or without the permission to list. Without `cached`, it always lists. */
+  /**
+   * The open operations of a cluster. None without the CRD, or without the permission to list. Without `cached`, it
+   * always lists.
+   */
   async listForCluster(
     kube: Kube,
     { namespace, name }: Required<Name>,

@@ -19,8 +19,8 @@ export async function readSnapshotRestrictions(
 }
 
 /**
- * The destination restrictions of the deleted cluster, and of all clusters in the namespace. Agents find and delete data without a cluster, so any unused name
- * in `clusterName` would otherwise open each Secret of the namespace.
+ * The destination restrictions of the deleted cluster, and of all clusters in the namespace. Agents find and delete
+ * data without a cluster, so any unused name in `clusterName` would otherwise open each Secret of the namespace.
  */
 export async function readRestrictionsWithoutCluster(
   kube: Kube,

@@ -38,8 +38,8 @@ const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotP
 };
 
 /**
- * Creates the agent's Pod, and at once its Secret, before the kubelet looks for it. If the operator stops in between, the Pod waits, and the next attempt has
- * both.
+ * Creates the agent's Pod, and at once its Secret, before the kubelet looks for it. If the operator stops in between,
+ * the Pod waits, and the next attempt has both.
  */
 async function createAgent(kube: Kube, step: Extract<SnapshotPlanStep, { kind: 'CreateAgent' }>): Promise<void> {
   const { pod, certificate } = step;

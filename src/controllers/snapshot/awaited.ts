@@ -1,4 +1,5 @@
-// Asks whether a restore waits for an EtcdSnapshot that came back. Thousands take hours to find their data, so this one goes first.
+// Asks whether a restore waits for an EtcdSnapshot that came back. Thousands take hours to find their data, so this one
+// goes first.
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';

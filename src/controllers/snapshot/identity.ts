@@ -67,7 +67,10 @@ export async function createAgentSecret(
   });
 }
 
-/** Deletes the Secret of an earlier Pod with this name, if it still exists. Kubernetes is about to delete that one anyway. */
+/**
+ * Deletes the Secret of an earlier Pod with this name, if it still exists. Kubernetes is about to delete that one
+ * anyway.
+ */
 async function deleteStaleSecret(kube: Kube, at: Name): Promise<void> {
   const earlier = await orAbsent(kube.get(secretKind, at));
   const { uid = '', ownerReferences: owners = [] } = earlier?.metadata ?? {};

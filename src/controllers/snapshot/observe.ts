@@ -66,7 +66,10 @@ export async function observeSnapshot(
 /** Whether the agent's Pod is being deleted without having succeeded. */
 const isStopped = ({ endsAt, answer }: ObservedAgent): boolean => endsAt !== undefined && answer?.ok !== true;
 
-/** Whether an open restore names this snapshot. Asked only before an agent deletes data, because a namespace can have thousands of EtcdOperations. */
+/**
+ * Whether an open restore names this snapshot. Asked only before an agent deletes data, because a namespace can have
+ * thousands of EtcdOperations.
+ */
 async function isNeededByRestore(kube: Kube, { snapshot, agents, keeps }: ObservedSnapshot): Promise<boolean> {
   if (agents.length > 0 || keeps !== undefined || !isSnapshotComplete(snapshot) || !deletesData(snapshot)) return false;
   const { namespace = '', name = '' } = snapshot.metadata ?? {};
@@ -118,7 +121,10 @@ async function mustWaitForSlot(kube: Kube, { snapshot, agents, isSought, now }: 
 /** The part of a snapshot's observation that gives its agents their settings and destination restrictions. */
 type WithSettings = Pick<ObservedSnapshot, 'cluster' | 'keptSettings' | 'restrictions'>;
 
-/** Reads a snapshot's cluster, the ConfigMap with the kept agent settings and, without the cluster, the destination restrictions. */
+/**
+ * Reads a snapshot's cluster, the ConfigMap with the kept agent settings and, without the cluster, the destination
+ * restrictions.
+ */
 async function readSettings(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> {
   const at = agentSettingsRefOf(snapshot);
   const cluster = await orAbsent(kube.get(etcdClusters, { ...at, name: snapshot.spec.clusterName }));
@@ -128,8 +134,8 @@ async function readSettings(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSet
 }
 
 /**
- * Reads the agent settings for a finished snapshot, only if they are still needed: a deletion needs the kept settings, and a deletion or a restore uses an
- * edited destination.
+ * Reads the agent settings for a finished snapshot, only if they are still needed: a deletion needs the kept settings,
+ * and a deletion or a restore uses an edited destination.
  */
 const settingsIfStillNeeded = async (kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> =>
   keepsSettingsWhenFinished(snapshot) || hasUnobservedEdit(snapshot) ? readSettings(kube, snapshot) : {};
@@ -155,8 +161,8 @@ async function observeAgents(kube: Kube, { metadata }: EtcdSnapshot): Promise<re
 }
 
 /**
- * Why the data must outlive its EtcdSnapshot, if it must. Danger avoided: the backups are deleted together with a namespace, with the operator, or with a copy
- * of their EtcdSnapshot.
+ * Why the data must outlive its EtcdSnapshot, if it must. Danger avoided: the backups are deleted together with a
+ * namespace, with the operator, or with a copy of their EtcdSnapshot.
  */
 async function whyDataIsKept(kube: Kube, snapshot: EtcdSnapshot): Promise<KeepDataReason | undefined> {
   if (isCloneOfOtherSnapshot(snapshot)) return 'Copy';
@@ -178,7 +184,9 @@ async function countsAsNewest(kube: Kube, namespace: string, snapshot: EtcdSnaps
   return !(await hasMatchingSnapshot(kube, namespace, `ID ${snapshot.status?.clusterID ?? ''}`, isNewer));
 }
 
-/** Whether an older snapshot of the same etcd cluster is being deleted, and the deletion of its data has not begun yet. */
+/**
+ * Whether an older snapshot of the same etcd cluster is being deleted, and the deletion of its data has not begun yet.
+ */
 function hasOlderUndecidedDeletion(kube: Kube, newest: EtcdSnapshot): Promise<boolean> {
   const isUndecided = (other: EtcdSnapshot): boolean =>
     isSnapshotComplete(other) &&

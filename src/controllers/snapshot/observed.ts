@@ -34,11 +34,19 @@ export interface ObservedSnapshot {
   readonly isRestored?: true;
   /** Kubernetes accepts no new Pod there. */
   readonly isNamespaceEnding?: true;
-  /** Why the data stays in the store when the EtcdSnapshot is deleted. Absent: nothing speaks against the deletion policy. */
+  /**
+   * Why the data stays in the store when the EtcdSnapshot is deleted. Absent: nothing speaks against the deletion
+   * policy.
+   */
   readonly keeps?: KeepDataReason;
-  /** The deletion of an older snapshot is not decided yet. Without this EtcdSnapshot, that one would count as the newest. */
+  /**
+   * The deletion of an older snapshot is not decided yet. Without this EtcdSnapshot, that one would count as the
+   * newest.
+   */
   readonly isNeededAsNewest?: true;
 }
 
-/** Why a deletion leaves the data in the store. Unknown: the operator is not allowed to read the namespace or the CRD. */
+/**
+ * Why a deletion leaves the data in the store. Unknown: the operator is not allowed to read the namespace or the CRD.
+ */
 export type KeepDataReason = 'Namespace' | 'Kind' | 'Newest' | 'Copy' | 'Unknown';

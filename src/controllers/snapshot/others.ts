@@ -1,5 +1,6 @@
-// Asks whether a namespace has an EtcdSnapshot of some kind. Each of 10,000 deletions asks that, and a list for each would block the operator.
-// So the name of the last answer is tried first. It is read again, so the memory only saves requests.
+// Asks whether a namespace has an EtcdSnapshot of some kind. Each of 10,000 deletions asks that, and a list for each
+// would block the operator. So the name of the last answer is tried first. It is read again, so the memory only saves
+// requests.
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
@@ -10,7 +11,10 @@ import { joinKey } from '../../values/object-key.ts';
 /** For each client: the name of the EtcdSnapshot that last matched each question of `hasMatchingSnapshot`. */
 const lastMatches = memoizeByObject<Kube, Map<string, string>>(() => new Map());
 
-/** Whether any EtcdSnapshot in the namespace satisfies `fits`. Tries the last match for the cache key `about` before it lists them all. */
+/**
+ * Whether any EtcdSnapshot in the namespace satisfies `fits`. Tries the last match for the cache key `about` before it
+ * lists them all.
+ */
 export async function hasMatchingSnapshot(
   kube: Kube,
   namespace: string,

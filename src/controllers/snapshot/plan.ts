@@ -43,7 +43,10 @@ function deferIfCrowded({ isCrowded }: ObservedSnapshot, plan: SnapshotPlan): Sn
   return waitingPlan(progress.reason, `${progress.message} It begins when other agents in this namespace have ended.`);
 }
 
-/** Plans for a finished EtcdSnapshot: deletes its agent Pods, keeps its finalizer in line with the policy, and reports missing data. */
+/**
+ * Plans for a finished EtcdSnapshot: deletes its agent Pods, keeps its finalizer in line with the policy, and reports
+ * missing data.
+ */
 function planCleanup({ snapshot, agents }: ObservedSnapshot): SnapshotPlan {
   const present = snapshot.spec.deletionPolicy === 'Delete';
   const needsFinalizer = !isSnapshotBeingDeleted(snapshot) && present !== hasSnapshotFinalizer(snapshot);
@@ -66,13 +69,19 @@ function withOriginNote({ snapshot, isSought }: ObservedSnapshot, plan: Snapshot
   return note === undefined ? plan : { ...plan, steps: [...plan.steps, { kind: 'NoteOrigin', note }] };
 }
 
-/** Whether an EtcdSnapshot is finished, and a reconcile would at most update the saved agent settings. A leftover agent Pod triggers its own reconcile. */
+/**
+ * Whether an EtcdSnapshot is finished, and a reconcile would at most update the saved agent settings. A leftover agent
+ * Pod triggers its own reconcile.
+ */
 export const isSnapshotIdle = (snapshot: EtcdSnapshot): boolean =>
   isSnapshotFinished(snapshot) &&
   !hasUnobservedEdit(snapshot) &&
   dataPresenceChangeOf(snapshot) === undefined &&
   planSnapshot({ now: 0, snapshot, agents: [], members: [] }).steps.length === 0;
 
-/** Stretches the requeue delay: all snapshots that only wait have 50 reconciles a second together, so a new one does not wait behind them. */
+/**
+ * Stretches the requeue delay: all snapshots that only wait have 50 reconciles a second together, so a new one does not
+ * wait behind them.
+ */
 export const pacedRequeueMs = (ms: number, open: number): number =>
   ms < waitingRequeueMs ? ms : Math.max(ms, open * 20);

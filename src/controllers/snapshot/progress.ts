@@ -34,7 +34,10 @@ export interface StoredSnapshot {
   readonly earlierClusterID?: string | undefined;
 }
 
-/** One write that the EtcdSnapshot controller plans: for its finalizer, an annotation, an agent Pod, or the kept agent settings. */
+/**
+ * One write that the EtcdSnapshot controller plans: for its finalizer, an annotation, an agent Pod, or the kept agent
+ * settings.
+ */
 export type SnapshotPlanStep =
   | { readonly kind: 'SetFinalizer'; readonly present: boolean }
   /** `uid`: of the ConfigMap, if it exists. */

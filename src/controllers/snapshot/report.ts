@@ -36,7 +36,10 @@ export function reportSnapshot(o: ObservedSnapshot, plan: SnapshotPlan): EtcdSna
   return others === undefined ? status : { ...status, conditions: [...others, ...endpointWarnings(o)] };
 }
 
-/** The ForeignEndpoint condition, if any. A finished snapshot keeps it until an edit, because its reconciles do not read the cluster. */
+/**
+ * The ForeignEndpoint condition, if any. A finished snapshot keeps it until an edit, because its reconciles do not read
+ * the cluster.
+ */
 function endpointWarnings(o: ObservedSnapshot): readonly Condition[] {
   const { snapshot, cluster, now } = o;
   if (o.isNamespaceEnding === true || (isSnapshotFinished(snapshot) && !hasUnobservedEdit(snapshot)))
@@ -100,7 +103,10 @@ function withLastError(snapshot: EtcdSnapshot, progress: SnapshotProgress, now: 
   return isOfThisWork ? `${message} Attempt ${String(last.attempt)} failed: ${last.message}` : message;
 }
 
-/** The status fields that keep an EtcdSnapshot's result Failed during its deletion: only an edit begins a failed snapshot again. */
+/**
+ * The status fields that keep an EtcdSnapshot's result Failed during its deletion: only an edit begins a failed
+ * snapshot again.
+ */
 function earlierFailureFields(snapshot: EtcdSnapshot): StatusFields {
   const { result, completionTime } = snapshot.status ?? {};
   return result === 'Failed' && isSnapshotBeingDeleted(snapshot) ? { result, completionTime } : {};
@@ -119,8 +125,9 @@ function completionFields(
 }
 
 /**
- * The completion time that the agent reports, unless its clock was wrong: this time decides which snapshot is the newest, and when the next one is due.
- * `isSought`: the snapshot is an old one that was found in the store, so its start is a better estimate than now.
+ * The completion time that the agent reports, unless its clock was wrong: this time decides which snapshot is the
+ * newest, and when the next one is due. `isSought`: the snapshot is an old one that was found in the store, so its
+ * start is a better estimate than now.
  */
 function plausibleCompletionTime(
   { startTime, completionTime }: SnapshotManifest,
@@ -132,7 +139,10 @@ function plausibleCompletionTime(
   return isSought ? startTime : rfc3339(now);
 }
 
-/** The fields that say what is stored. They stay in the status while the snapshot is verified, and while it is being deleted. */
+/**
+ * The fields that say what is stored. They stay in the status while the snapshot is verified, and while it is being
+ * deleted.
+ */
 function storedDataFields(snapshot: EtcdSnapshot, { stored, incomplete }: SnapshotProgress): StatusFields | undefined {
   if (stored !== undefined) return manifestFields(stored);
   if (incomplete !== undefined) return { incompleteLocation: incomplete };
@@ -159,8 +169,9 @@ const dataNotFoundCondition: Record<string, ConditionState> = {
 };
 
 /**
- * The conditions Ready, Reconciling, Stalled and Complete of an EtcdSnapshot. By kstatus, it is Ready when it is complete.
- * `isDeleting` records in Complete that the deletion of the data has begun (`hasDeletionBegun`), also while an attempt has failed.
+ * The conditions Ready, Reconciling, Stalled and Complete of an EtcdSnapshot. By kstatus, it is Ready when it is
+ * complete. `isDeleting` records in Complete that the deletion of the data has begun (`hasDeletionBegun`), also while
+ * an attempt has failed.
  */
 function conditionsOf(
   { kind, reason }: DataPresenceChange,

@@ -72,7 +72,10 @@ function writeSecret(
   });
 }
 
-/** The Secret's labels, annotation and owners. No `blockOwnerDeletion`: some clusters allow that only to those who can change the owner's finalizers. */
+/**
+ * The Secret's labels, annotation and owners. No `blockOwnerDeletion`: some clusters allow that only to those who can
+ * change the owner's finalizers.
+ */
 function secretMetadata(
   user: EtcdUser,
   { found, replacements }: Pick<WriteSecretStep, 'found' | 'replacements'>,

@@ -1,4 +1,5 @@
-// The controller of EtcdUsers. It writes their Secret and their status, and never talks to etcd: a rule of the cluster makes the users.
+// The controller of EtcdUsers. It writes their Secret and their status, and never talks to etcd: a rule of the cluster
+// makes the users.
 import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { grantsConfigMapName } from '../../crd/helpers/grants.ts';
@@ -54,12 +55,16 @@ function nextReconcileMs({ now, user }: ObservedUser, { step, replaces, resumes,
   if ((step ?? replaces ?? resumes) !== undefined) return 0;
   const ready = user.status?.conditions?.find(({ type }) => type === 'Ready');
   const isOld = ready?.reason === reason && now - parseTimeMs(ready.lastTransitionTime) >= creationGraceMs;
-  // The users of a cluster are reconciled at the same time, so that they share its reads. Each cluster has its own offset.
+  // The users of a cluster are reconciled at the same time, so that they share its reads. Each cluster has its own
+  // offset.
   const offsetMs = Number.parseInt(hash(clusterOfUser(user)).slice(0, 6), 16);
   return unwatchedReasons.includes(reason) && !isOld ? fastPollMs : secretPollMs - ((now + offsetMs) % secretPollMs);
 }
 
-/** Reconciles one EtcdUser. `watched`: as its watch has it. While nothing is to do, only its Secret is read. Before a write, it reads again. */
+/**
+ * Reconciles one EtcdUser. `watched`: as its watch has it. While nothing is to do, only its Secret is read. Before a
+ * write, it reads again.
+ */
 export async function reconcileUser(
   ports: ReconcilePorts<UserSources>,
   key: string,
@@ -109,7 +114,10 @@ function usersToReconcileAfterEvent(
 export function startUserController(options: ControllerOptions): Controller {
   const { kube, namespaces, metrics, budgets } = options;
   const concerned = new UserIndex(budgets.caches);
-  /** Users that this replica has reconciled. Another replica or installation can work in a namespace, and has the metrics then. */
+  /**
+   * Users that this replica has reconciled. Another replica or installation can work in a namespace, and has the
+   * metrics then.
+   */
   const ours = new Set<string>();
   const onLeft = (key: string): void => {
     ours.delete(key);

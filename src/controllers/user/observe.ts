@@ -1,4 +1,5 @@
-// One observation of an EtcdUser. Its Secret is read by its name, and counts only as far as the cluster confirms it: a tenant can edit it.
+// One observation of an EtcdUser. Its Secret is read by its name, and counts only as far as the cluster confirms it: a
+// tenant can edit it.
 import { resolveUserAccess, clusterOfUser } from '../../crd/helpers/access.ts';
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -34,7 +35,10 @@ export async function observeUser(sources: UserSources, at: Required<Name>): Pro
     : observeUserDependencies(sources, user);
 }
 
-/** Reads the cluster and Secrets that an EtcdUser depends on. A refused read or an unwatched namespace is recorded in the observation, not thrown. */
+/**
+ * Reads the cluster and Secrets that an EtcdUser depends on. A refused read or an unwatched namespace is recorded in
+ * the observation, not thrown.
+ */
 export async function observeUserDependencies(sources: UserSources, user: EtcdUser): Promise<ObservedUser> {
   const { namespaces, now } = sources;
   const alone = { now: now(), user, access: resolveUserAccess(user, undefined) };
@@ -54,7 +58,9 @@ const withSpecDefaults = memoizeByObject((found: EtcdCluster): EtcdCluster => ({
   spec: withDefaults(found.spec),
 }));
 
-/** Begins an EtcdUser's observation: reads its cluster, resolves its access, and reads what the cluster provides for it. */
+/**
+ * Begins an EtcdUser's observation: reads its cluster, resolves its access, and reads what the cluster provides for it.
+ */
 async function withCluster(sources: UserSources, user: EtcdUser): Promise<ObservedUser> {
   const found = await sources.clusters.get(clusterOfUser(user));
   const cluster = found && withSpecDefaults(found);
@@ -95,7 +101,10 @@ async function readFormerSecret({ kube }: UserSources, user: EtcdUser): Promise<
 const isOwner = (user: EtcdUser, { metadata }: Secret): boolean =>
   metadata?.ownerReferences?.some(({ uid }) => uid === user.metadata?.uid) === true;
 
-/** Whose Secret this is: this user's, an earlier one's of the same name, or others'. The status remembers a Secret whose owner somebody has removed. */
+/**
+ * Whose Secret this is: this user's, an earlier one's of the same name, or others'. The status remembers a Secret whose
+ * owner somebody has removed.
+ */
 function secretOwnership(user: EtcdUser, secret: Secret): ObservedUserSecret['belongsTo'] {
   const { uid, labels: its, ownerReferences = [] } = { ...secret.metadata };
   const { name } = { ...user.metadata };

@@ -7,7 +7,10 @@ import type { Grant } from '../../crd/helpers/grants.ts';
 import type { ObjectMeta } from '../../kube/objects.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
 
-/** One observation of an EtcdUser, its Secret and its cluster, without keys and passwords: everything that a decision can use. */
+/**
+ * One observation of an EtcdUser, its Secret and its cluster, without keys and passwords: everything that a decision
+ * can use.
+ */
 export interface ObservedUser {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;

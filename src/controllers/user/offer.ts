@@ -1,4 +1,5 @@
-// Reads what a cluster has for an EtcdUser: its notes, its CAs and its seed. All of it is in the namespace of the cluster, out of a tenant's reach.
+// Reads what a cluster has for an EtcdUser: its notes, its CAs and its seed. All of it is in the namespace of the
+// cluster, out of a tenant's reach.
 import { accountUIDOf, clusterOfUser, type UserAccess } from '../../crd/helpers/access.ts';
 import { accountLimitReached } from '../../crd/helpers/accounts.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -108,7 +109,9 @@ function reachedLimitFor(notes: ConfigMap | undefined, user: EtcdUser): ClusterO
     : accountLimitReached(grants, user.metadata?.namespace ?? '');
 }
 
-/** The cluster's record of this EtcdUser's account, if it matches the current cluster ID, user name and login method. */
+/**
+ * The cluster's record of this EtcdUser's account, if it matches the current cluster ID, user name and login method.
+ */
 function grantOf(
   notes: ConfigMap | undefined,
   { status }: EtcdCluster,
@@ -121,7 +124,10 @@ function grantOf(
   return grants.find((grant) => grant.uid === uid && grant.user === user && grant.login === login);
 }
 
-/** The CAs that applications trust, as PEM. The certificates controller decides that, and writes them into the cluster's client Secret. */
+/**
+ * The CAs that applications trust, as PEM. The certificates controller decides that, and writes them into the cluster's
+ * client Secret.
+ */
 const authoritiesIn = (client: Secret | undefined, cluster: EtcdCluster): string =>
   client?.metadata?.ownerReferences?.some(({ uid }) => uid === cluster.metadata?.uid) === true
     ? secretFieldText(client.data, 'ca.crt')
@@ -135,8 +141,8 @@ const factsOf = memoizeByObject(({ certificate }: KeyPair) => certificateFacts(c
 const hasIssued = memoizeByObjectAndKey(({ certificate }: KeyPair, leaf: string) => isSignedByCA(leaf, certificate));
 
 /**
- * The client CA, if it has issued the cluster's client certificate. Somebody can write another CA into its Secret. The certificates controller uses a CA only
- * when all members trust it, so this one follows its example.
+ * The client CA, if it has issued the cluster's client certificate. Somebody can write another CA into its Secret. The
+ * certificates controller uses a CA only when all members trust it, so this one follows its example.
  */
 export async function readTrustedIssuer(sources: UserSources, at: Required<Name>): Promise<KeyPair | undefined> {
   const names = tlsNames(at.name);
@@ -148,7 +154,10 @@ export async function readTrustedIssuer(sources: UserSources, at: Required<Name>
   return pair !== undefined && hasIssued(pair, secretFieldText(client?.data, 'tls.crt')) ? pair : undefined;
 }
 
-/** Derives the password from the cluster's seed. Undefined if the cluster has another seed than the one with which etcd got the password. */
+/**
+ * Derives the password from the cluster's seed. Undefined if the cluster has another seed than the one with which etcd
+ * got the password.
+ */
 export async function deriveUserPassword(
   sources: UserSources,
   user: EtcdUser,

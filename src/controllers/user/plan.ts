@@ -1,5 +1,7 @@
-// What the operator does next about the Secret of an EtcdUser. The rule of the cluster makes the user in etcd, and its notes say when. Pure.
-// Danger avoided: a certificate of a cluster without authentication opens everything. So there is no Secret before etcd checks its users.
+// What the operator does next about the Secret of an EtcdUser. The rule of the cluster makes the user in etcd, and its
+// notes say when. Pure.
+// Danger avoided: a certificate of a cluster without authentication opens everything. So there is no Secret before etcd
+// checks its users.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { specDefaults } from '../../crd/gen/defaults.ts';
 import type { GrantedState, PasswordGeneration } from '../../crd/helpers/grants.ts';
@@ -55,7 +57,10 @@ export interface UserPlan extends UserCondition {
   readonly isWritten?: true;
 }
 
-/** Decides the next state of an EtcdUser and its Secret: blocked, still being prepared, to be replaced, or supplied with credentials. */
+/**
+ * Decides the next state of an EtcdUser and its Secret: blocked, still being prepared, to be replaced, or supplied with
+ * credentials.
+ */
 export function planUser(o: ObservedUser): UserPlan {
   const { offer } = o;
   const obstacle = userBlockerOf(o);
@@ -98,7 +103,10 @@ export function replacementRequestOf({ user: { metadata } }: ObservedUser): stri
   return text === undefined ? undefined : hash(text);
 }
 
-/** Whether an EtcdUser's credentials are to be rotated: its Secret was deleted, or the annotation that asks for it has changed. */
+/**
+ * Whether an EtcdUser's credentials are to be rotated: its Secret was deleted, or the annotation that asks for it has
+ * changed.
+ */
 function isAskedToReplace(o: ObservedUser): boolean {
   const { binding, secret, replacementRequest } = { ...o.user.status };
   if (secret === undefined) return false;
@@ -109,11 +117,17 @@ function isAskedToReplace(o: ObservedUser): boolean {
 /** How many rotations of its credentials an EtcdUser has asked for, by its status. */
 const requestedReplacements = ({ user }: ObservedUser): number => user.status?.replacements ?? 0;
 
-/** The count of credential rotations to write into an EtcdUser's Secret now. A new password must wait for the cluster, and a new certificate need not. */
+/**
+ * The count of credential rotations to write into an EtcdUser's Secret now. A new password must wait for the cluster,
+ * and a new certificate need not.
+ */
 const replacementsOf = (o: ObservedUser, given: GrantedState): number =>
   o.access.login === 'Password' ? given.replacements : requestedReplacements(o);
 
-/** Whether the cluster is about to rotate the password. Its rule begins no rotation before the status has shown the last one. */
+/**
+ * Whether the cluster is about to rotate the password. Its rule begins no rotation before the status has shown the last
+ * one.
+ */
 const isRotationDue = (o: ObservedUser, given: GrantedState): boolean =>
   replacementsOf(o, given) < requestedReplacements(o) && given.password?.username === o.user.status?.username;
 
@@ -129,14 +143,20 @@ function planSecret(o: ObservedUser, offer: ClusterOffer, given: GrantedState): 
   return { ...readiness(o, offer.cluster, given), isWritten: true };
 }
 
-/** The state of an EtcdUser whose Secret is up to date: ready, unless the cluster has yet to apply a change, or serves no clients. */
+/**
+ * The state of an EtcdUser whose Secret is up to date: ready, unless the cluster has yet to apply a change, or serves
+ * no clients.
+ */
 function readiness(o: ObservedUser, cluster: EtcdCluster, given: GrantedState): UserCondition {
   if (given.generation !== o.user.metadata?.generation) return clusterBlockerOf(cluster) ?? preparingState;
   if (replacementsOf(o, given) < requestedReplacements(o)) return clusterBlockerOf(cluster) ?? replacingState;
   return clusterOutageOf(cluster) ?? loginWorksState(o);
 }
 
-/** The step that writes the desired content of an EtcdUser's Secret. Undefined while the cluster lacks the CA or the password for it. */
+/**
+ * The step that writes the desired content of an EtcdUser's Secret. Undefined while the cluster lacks the CA or the
+ * password for it.
+ */
 function wantedWrite(o: ObservedUser, offer: ClusterOffer, given: GrantedState): WriteSecretStep | undefined {
   const { user, access, secret } = o;
   const replacements = replacementsOf(o, given);
@@ -160,8 +180,8 @@ const usernameOf = ({ access }: ObservedUser, password: PasswordGeneration | und
   password?.username ?? access.user;
 
 /**
- * Whether to keep an EtcdUser's client certificate, or the inputs to issue a new one. Undefined while neither is possible.
- * Also where no member asks for one: the application must load it before the first member does.
+ * Whether to keep an EtcdUser's client certificate, or the inputs to issue a new one. Undefined while neither is
+ * possible. Also where no member asks for one: the application must load it before the first member does.
  */
 function wantedCertificate(
   o: ObservedUser,
@@ -181,7 +201,10 @@ function wantedCertificate(
 /** The CRD schema of the fields of `spec.tls`, for their default values. */
 const tlsDefaults = specDefaults.properties.tls.properties;
 
-/** The certificate's lifetime, and `renewBefore` capped at half of it. An earlier CRD stored a longer one: each reconcile would then issue a certificate. */
+/**
+ * The certificate's lifetime, and `renewBefore` capped at half of it. An earlier CRD stored a longer one: each
+ * reconcile would then issue a certificate.
+ */
 function lifetimesOf({ spec: { tls } }: EtcdCluster): { readonly duration: number; readonly renewBefore: number } {
   const duration = durationMs(tls?.duration ?? tlsDefaults.duration.default);
   return {

@@ -4,7 +4,10 @@ import type { ObservedUser } from './observed.ts';
 import { clipText, type UserCondition } from './refusals.ts';
 import { userSecretNameOf } from './secret.ts';
 
-/** The state of a ready EtcdUser. If its spec names no keys, the message lists its key prefixes: a tenant cannot read them from the cluster. */
+/**
+ * The state of a ready EtcdUser. If its spec names no keys, the message lists its key prefixes: a tenant cannot read
+ * them from the cluster.
+ */
 export function loginWorksState({ user, access }: ObservedUser): UserCondition {
   const prefixes = clipText(formatShortList(access.permissions.map(({ prefix = '' }) => quoteIfUnusual(prefix))), 100);
   const keys = user.spec.permissions === undefined ? ` Use only keys that start with ${prefixes}.` : '';

@@ -68,7 +68,10 @@ function formatRefusal(refusal: AccessRefusal, { user, access }: ObservedUser): 
   }[refusal.reason];
 }
 
-/** Stalls a user whose namespace is too large for the cluster to read. A login that works stays, and its certificate is still renewed. */
+/**
+ * Stalls a user whose namespace is too large for the cluster to read. A login that works stays, and its certificate is
+ * still renewed.
+ */
 function oversizedState({ isOversized, offer, user }: ObservedUser): UserCondition | undefined {
   if (isOversized !== true || offer?.grant?.given?.generation === user.metadata?.generation) return undefined;
   return stalledState(
@@ -136,7 +139,10 @@ export function clusterOutageOf(cluster: EtcdCluster): UserCondition | undefined
   );
 }
 
-/** The state of an EtcdUser whose cluster cannot change etcd users now: it is paused, serves no clients, or has no authentication yet. Otherwise undefined. */
+/**
+ * The state of an EtcdUser whose cluster cannot change etcd users now: it is paused, serves no clients, or has no
+ * authentication yet. Otherwise undefined.
+ */
 export function clusterBlockerOf(cluster: EtcdCluster): UserCondition | undefined {
   const { auth, tls } = { ...cluster.status };
   if (cluster.spec.paused || isPausedByAnnotation(cluster))

@@ -1,5 +1,6 @@
 // The status of an EtcdUser, from an observation and its plan. Ready, Reconciling and Stalled follow kstatus. Pure.
-// The status names a login only when the Secret has it: from then on, the rule of the cluster counts the time of the former password.
+// The status names a login only when the Secret has it: from then on, the rule of the cluster counts the time of the
+// former password.
 import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
 import type { EtcdUserStatus } from '../../crd/schema/etcduser.ts';
 import { passwordOverlapMs } from '../../crd/helpers/grants.ts';
@@ -30,11 +31,16 @@ export function reportUser(o: ObservedUser, plan: UserPlan): EtcdUserStatus | un
   });
 }
 
-/** The login method (password or certificate) for an EtcdUser's status. It changes only when the cluster has granted it. */
+/**
+ * The login method (password or certificate) for an EtcdUser's status. It changes only when the cluster has granted it.
+ */
 const loginOf = ({ user, access, offer }: ObservedUser): EtcdUserStatus['login'] =>
   offer?.grant?.given === undefined ? user.status?.login : access.login;
 
-/** The fields of an EtcdUser's status that count its credential rotations. A deleted Secret counts once, because its UID goes in the same write. */
+/**
+ * The fields of an EtcdUser's status that count its credential rotations. A deleted Secret counts once, because its UID
+ * goes in the same write.
+ */
 function replacementFields(o: ObservedUser, { replaces }: UserPlan): StatusChanges {
   const { secret, replacements: before = 0, replacementRequest } = { ...o.user.status };
   if (secret === undefined) return { replacementRequest: replacementRequestOf(o) };

@@ -16,8 +16,8 @@ export const userSecretLabels = ({ metadata }: EtcdUser): Record<string, string>
 });
 
 /**
- * The entries of the Secret that are not confidential. The host is the client Service, which outlives each member. Its name has no DNS domain: a certificate
- * from another issuer must have only this form. `authorities`: as PEM.
+ * The entries of the Secret that are not confidential. The host is the client Service, which outlives each member. Its
+ * name has no DNS domain: a certificate from another issuer must have only this form. `authorities`: as PEM.
  */
 export function publicSecretValues(user: EtcdUser, username: string, authorities: string): Record<string, string> {
   const { namespace, name } = clusterOfUser(user);
@@ -27,6 +27,9 @@ export function publicSecretValues(user: EtcdUser, username: string, authorities
   return { type: 'etcd', provider: 'etcd-operator', endpoints: uri, host, port, uri, username, 'ca.crt': authorities };
 }
 
-/** The common name of the user's certificate. None beside a password: etcd takes a common name as a user, and its JSON gateway refuses one. */
+/**
+ * The common name of the user's certificate. None beside a password: etcd takes a common name as a user, and its JSON
+ * gateway refuses one.
+ */
 export const userCommonNameOf = ({ login, user }: UserAccess): string | undefined =>
   login === 'Certificate' ? user : undefined;

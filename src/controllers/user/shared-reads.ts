@@ -1,4 +1,5 @@
-// Hundreds of EtcdUsers ask for the same few objects of their cluster. One read serves all that ask at about the same time.
+// Hundreds of EtcdUsers ask for the same few objects of their cluster. One read serves all that ask at about the same
+// time.
 import { orAbsent } from '../../kube/absent.ts';
 import type { CacheAccount } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';

@@ -1,5 +1,6 @@
-// Which EtcdUsers need a reconcile after a change. The status and the notes of a cluster change often, and mostly concern one user, or none.
-// Each replica keeps this for all namespaces, and anybody can create EtcdUsers. So it has hashes, and whole objects only within a budget.
+// Which EtcdUsers need a reconcile after a change. The status and the notes of a cluster change often, and mostly
+// concern one user, or none. Each replica keeps this for all namespaces, and anybody can create EtcdUsers. So it has
+// hashes, and whole objects only within a budget.
 import { clusterOfUser, delegatedPrefixes } from '../../crd/helpers/access.ts';
 import { isRotationReason } from '../../crd/helpers/rotation-notice.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -55,8 +56,8 @@ export class UserIndex {
   }
 
   /**
-   * Records an EtcdUser, and returns its key if it needs a reconcile. Only this controller writes the status, and it schedules its next reconcile itself. But a
-   * reconcile has possibly relied on the older cached object.
+   * Records an EtcdUser, and returns its key if it needs a reconcile. Only this controller writes the status, and it
+   * schedules its next reconcile itself. But a reconcile has possibly relied on the older cached object.
    */
   onUserChange(key: string, user: EtcdUser): readonly string[] {
     const before = this.#users.get(key);
@@ -78,8 +79,8 @@ export class UserIndex {
   }
 
   /**
-   * The users that a change of the cluster affects. `cluster`: undefined if it was deleted. Skips EtcdUsers without a delegation, so they learn nothing about
-   * this cluster.
+   * The users that a change of the cluster affects. `cluster`: undefined if it was deleted. Skips EtcdUsers without a
+   * delegation, so they learn nothing about this cluster.
    */
   onClusterChange(key: string, cluster: EtcdCluster | undefined): readonly string[] {
     const facts = cluster && clusterFingerprint(cluster);
@@ -92,7 +93,10 @@ export class UserIndex {
     return this.#usersOf(key).filter((user) => !staysStranger(user));
   }
 
-  /** The users whose grants have changed. `notes`: undefined if they were deleted. If the earlier notes did not fit into the budget, all in these count. */
+  /**
+   * The users whose grants have changed. `notes`: undefined if they were deleted. If the earlier notes did not fit into
+   * the budget, all in these count.
+   */
   onNotesChange(key: string, notes: ConfigMap | undefined): readonly string[] {
     const before = this.#notes.get(key) ?? {};
     const after = grantHashesOf(notes);
@@ -140,6 +144,9 @@ function clusterFingerprint(cluster: EtcdCluster): string {
   return hash([metadata?.uid, spec.tls, spec.auth, clusterID, auth, certificateExpiryTime, waits, rotationOf(status)]);
 }
 
-/** The announced step of a CA rotation. People restart applications as soon as they read it, so the Secrets must not wait for their next poll. */
+/**
+ * The announced step of a CA rotation. People restart applications as soon as they read it, so the Secrets must not
+ * wait for their next poll.
+ */
 const rotationOf = (status: EtcdCluster['status']) =>
   status?.plan?.also?.find(({ reason }) => isRotationReason(reason));

@@ -11,7 +11,10 @@ export type UserPermission = NonNullable<EtcdUserSpec['permissions']>[number];
 
 /** Why a cluster refuses what an EtcdUser asks for. */
 export type AccessRefusal =
-  /** From another namespace, this is also the answer if the cluster does not exist. Otherwise names of clusters would leak. */
+  /**
+   * From another namespace, this is also the answer if the cluster does not exist. Otherwise names of clusters would
+   * leak.
+   */
   | { readonly reason: 'NotDelegated' }
   | { readonly reason: 'ClusterNotFound' | 'ClusterWithoutTLS' | 'ClusterWithoutAuthentication' }
   | { readonly reason: 'PermissionsMissing' | 'NameNotAllowed' | 'NameReserved' | 'CertificatesNotAccepted' }
@@ -39,8 +42,8 @@ const isInClusterNamespace = (user: EtcdUser): boolean =>
   clusterOfUser(user).namespace === (user.metadata?.namespace ?? '');
 
 /**
- * What the cluster allows the EtcdUser: its name in etcd, login method and permissions, or why it is refused. `cluster`: the one that the user names, if it
- * exists.
+ * What the cluster allows the EtcdUser: its name in etcd, login method and permissions, or why it is refused.
+ * `cluster`: the one that the user names, if it exists.
  */
 export function resolveUserAccess(user: EtcdUser, cluster: EtcdCluster | undefined): UserAccess {
   const isAsked = cluster?.spec.tls?.client.requireCertificate !== false;
@@ -69,7 +72,10 @@ export function accountUIDOf(user: EtcdUser, grants: readonly Grant[] = []): str
     : uid;
 }
 
-/** The user's name in etcd. Neither a namespace nor an object has `_` in its name, so no two EtcdUsers of other namespaces share one. */
+/**
+ * The user's name in etcd. Neither a namespace nor an object has `_` in its name, so no two EtcdUsers of other
+ * namespaces share one.
+ */
 function nameInEtcd(user: EtcdUser): string {
   const { namespace = '', name = '' } = user.metadata ?? {};
   return isInClusterNamespace(user)

@@ -1,4 +1,5 @@
-// The ConfigMap that keeps the settings of agents after their cluster is deleted: its name, and the restriction of destinations in it. Pure.
+// The ConfigMap that keeps the settings of agents after their cluster is deleted: its name, and the restriction of
+// destinations in it. Pure.
 import type { Name } from '../../kube/kube.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import { tryParseJSON } from '../../values/json.ts';
@@ -13,12 +14,15 @@ export const agentSettingsRefOf = ({ metadata, spec }: EtcdSnapshot): Required<N
 });
 
 /**
- * The key of the ConfigMap with the allowed destination. Exists only for a cluster with `restrictDestination`. Not part of `spec.json`: older operators refuse
- * other fields there.
+ * The key of the ConfigMap with the allowed destination. Exists only for a cluster with `restrictDestination`. Not part
+ * of `spec.json`: older operators refuse other fields there.
  */
 export const restrictionKey = 'restrictDestination';
 
-/** The only allowed backup destination as JSON, for the agent settings ConfigMap. Undefined without `restrictDestination`. */
+/**
+ * The only allowed backup destination as JSON, for the agent settings ConfigMap. Undefined without
+ * `restrictDestination`.
+ */
 export const restrictionText = ({ backup }: Pick<EtcdClusterSpec, 'backup'>): string | undefined =>
   backup?.restrictDestination === true ? `${JSON.stringify(backup.destination ?? null, undefined, 2)}\n` : undefined;
 

@@ -1,7 +1,11 @@
-// Trims EtcdSnapshots in lists. A namespace can have 10,000, and several reconciles list them at once. Whole, they do not fit into the memory. Pure.
+// Trims EtcdSnapshots in lists. A namespace can have 10,000, and several reconciles list them at once. Whole, they do
+// not fit into the memory. Pure.
 import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
 
-/** Strips a successful EtcdSnapshot to the fields that are needed to choose among many. Other snapshots are few, and stay whole. */
+/**
+ * Strips a successful EtcdSnapshot to the fields that are needed to choose among many. Other snapshots are few, and
+ * stay whole.
+ */
 export function trimSnapshotForList(snapshot: EtcdSnapshot): EtcdSnapshot {
   if (snapshot.status?.result !== 'Succeeded') return snapshot;
   const { managedFields: _, ...metadata } = snapshot.metadata ?? {};

@@ -1,5 +1,6 @@
 // Decides what `backup.restrictDestination` allows. Snapshots, schedules and restores all ask `violationOf`. Pure.
-// Danger avoided: somebody who is only allowed to take snapshots makes an agent send a Secret, a cloud token or the data to their own server.
+// Danger avoided: somebody who is only allowed to take snapshots makes an agent send a Secret, a cloud token or the
+// data to their own server.
 // Why stored snapshots are exempt: docs/decisions/0043-restricted-destinations.md
 import type { Destination } from '../schema/destination.ts';
 import type { EtcdCluster } from '../schema/etcdcluster.ts';
@@ -16,7 +17,10 @@ export interface DestinationRestriction {
   readonly encryption?: EtcdSnapshotSpec['encryption'] | undefined;
 }
 
-/** The backup destination, encryption and paths that an object asks for, to check against restrictions. An absent field comes from the cluster. */
+/**
+ * The backup destination, encryption and paths that an object asks for, to check against restrictions. An absent field
+ * comes from the cluster.
+ */
 export interface DestinationRequest {
   readonly destination?: Destination | undefined;
   readonly encryption?: EtcdSnapshotSpec['encryption'] | undefined;
@@ -70,7 +74,10 @@ function violationOfOne({ owner, ...own }: DestinationRestriction, request: Dest
 const recipientsOf = ({ encryption }: DestinationRequest): readonly string[] =>
   [...new Set(encryption?.recipients)].toSorted();
 
-/** Whether the path is below the prefix, without `..`. Volumes, proxies and some stores resolve `..`, and URL parsers read a backslash as a slash. */
+/**
+ * Whether the path is below the prefix, without `..`. Volumes, proxies and some stores resolve `..`, and URL parsers
+ * read a backslash as a slash.
+ */
 const isUnderPrefix = (path: string, prefix: string | undefined): boolean =>
   (prefix === undefined || path.startsWith(`${prefix}/`)) && !path.split(/[\\/]/).includes('..');
 
@@ -86,8 +93,8 @@ export function violationOfRestore(
 }
 
 /**
- * Whether the operator has stored or found the snapshot's data under the settings that this cluster had then. Such a place stays allowed. The folder counts
- * too, because `clusterName` can change until the snapshot is complete.
+ * Whether the operator has stored or found the snapshot's data under the settings that this cluster had then. Such a
+ * place stays allowed. The folder counts too, because `clusterName` can change until the snapshot is complete.
  */
 export function isStoredFor(clusterName: string, { spec, status }: EtcdSnapshot): boolean {
   const { manifest = '' } = status?.location ?? status?.incompleteLocation ?? {};

@@ -3,7 +3,10 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { EtcdCluster, EtcdClusterSpec, EtcdClusterStatus } from '../schema/etcdcluster.ts';
 import type { Restore } from '../schema/restore.ts';
 
-/** The value of `spec.bootstrap.fromBackup.policy`: whether a cluster without data restores its own backup. Default: Never. */
+/**
+ * The value of `spec.bootstrap.fromBackup.policy`: whether a cluster without data restores its own backup. Default:
+ * Never.
+ */
 export const fromBackupPolicy = ({ bootstrap }: EtcdClusterSpec) => bootstrap?.fromBackup?.policy ?? 'Never';
 
 /** Whether a cluster without data gets it by `fromBackup`. `bootstrap.restore` and `standby` go first. */
@@ -37,7 +40,10 @@ export const takesRevisionFromClock = ({ spec, status }: EtcdCluster): true | un
 export const startsEmpty = ({ restore, survivors }: NonNullable<EtcdClusterStatus['bootstrap']>): boolean =>
   restore === undefined && survivors === undefined;
 
-/** Whether a restore or a quorum recovery has given the cluster its data. Backups of earlier etcd clusters are then no sign of a mistake. */
+/**
+ * Whether a restore or a quorum recovery has given the cluster its data. Backups of earlier etcd clusters are then no
+ * sign of a mistake.
+ */
 export function hasRestoredData({ status }: EtcdCluster): boolean {
   const { restore, bootstrap, recoveries = [] } = { ...status };
   return restore !== undefined || recoveries.length > 0 || (bootstrap !== undefined && !startsEmpty(bootstrap));

@@ -1,4 +1,5 @@
-// The grants of a cluster: a ConfigMap that records its EtcdUsers. The rule of the cluster writes it, and the controller of EtcdUsers reads it. Pure.
+// The grants of a cluster: a ConfigMap that records its EtcdUsers. The rule of the cluster writes it, and the
+// controller of EtcdUsers reads it. Pure.
 import type { ConfigMap } from '../../kube/objects.ts';
 import { tryParseJSON } from '../../values/json.ts';
 import { isRecord } from '../../values/deep-equal.ts';
@@ -30,7 +31,9 @@ export interface Grant {
   readonly taken?: string;
   /** Noted afterwards: etcd has the user with its permissions, and authentication is on. */
   readonly given?: GrantedState;
-  /** What was given before a restore, or before authentication was turned off. The rule sets the same passwords again. */
+  /**
+   * What was given before a restore, or before authentication was turned off. The rule sets the same passwords again.
+   */
   readonly earlier?: GrantedState;
 }
 
@@ -60,7 +63,10 @@ export interface PasswordGeneration {
   readonly seed: string;
 }
 
-/** The Secret from which all passwords of EtcdUsers are derived. So etcd has a password before the application sees it, and again after a restore. */
+/**
+ * The Secret from which all passwords of EtcdUsers are derived. So etcd has a password before the application sees it,
+ * and again after a restore.
+ */
 export const passwordSeedSecretName = (cluster: string): string => `${cluster}-password-seed`;
 /** The key of the Secret with the seed from which the passwords of EtcdUsers are derived. */
 export const passwordSeedKey = 'seed';

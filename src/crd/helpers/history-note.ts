@@ -1,12 +1,15 @@
-// What the controller of histories knows about a cluster, as it publishes that in a ConfigMap. The controller of clusters copies it into the
-// status, so the status has one writer. Pure.
+// What the controller of histories knows about a cluster, as it publishes that in a ConfigMap. The controller of
+// clusters copies it into the status, so the status has one writer. Pure.
 import type { ConfigMap } from '../../kube/objects.ts';
 import { tryParseJSON } from '../../values/json.ts';
 import { isRecord } from '../../values/deep-equal.ts';
 import type { ConditionState } from '../conditions.ts';
 import type { BackupStatus } from '../schema/history.ts';
 
-/** The state of a cluster's continuous backup, which the history controller publishes in a ConfigMap for the cluster's status. */
+/**
+ * The state of a cluster's continuous backup, which the history controller publishes in a ConfigMap for the cluster's
+ * status.
+ */
 export interface HistoryNote {
   /** When it was written; milliseconds since the epoch. */
   readonly at: number;
@@ -17,7 +20,10 @@ export interface HistoryNote {
   readonly replacedBy?: string;
   /** Another etcd cluster with snapshots in the same folder. */
   readonly earlierClusterID?: string;
-  /** A recorder Pod exists, possibly terminating, that this operator would not create. Absent in the notes of earlier releases. */
+  /**
+   * A recorder Pod exists, possibly terminating, that this operator would not create. Absent in the notes of earlier
+   * releases.
+   */
   readonly hasOutdatedRecorder?: boolean;
   /** The last revision in the store, as of `at`. Absent in the notes of earlier releases. */
   readonly storedRevision?: string;
@@ -29,10 +35,16 @@ export const historyNoteName = (cluster: string): string => `${cluster}-history`
 /** The key of the ConfigMap with the `HistoryNote` as JSON. */
 export const historyNoteKey = 'history.json';
 
-/** How often the continuous backup's state is written to its ConfigMap, also without a change. So an old timestamp tells that its controller cannot work. */
+/**
+ * How often the continuous backup's state is written to its ConfigMap, also without a change. So an old timestamp tells
+ * that its controller cannot work.
+ */
 export const historyNoteIntervalMs = 60_000;
 
-/** Parses the continuous backup's state from its ConfigMap. Undefined if it is missing or damaged: the controller then writes it again. */
+/**
+ * Parses the continuous backup's state from its ConfigMap. Undefined if it is missing or damaged: the controller then
+ * writes it again.
+ */
 export function parseHistoryNote(configMap: ConfigMap | undefined): HistoryNote | undefined {
   const note = tryParseJSON(configMap?.data?.[historyNoteKey]);
   return isNote(note) ? note : undefined;

@@ -1,5 +1,6 @@
 // Which EtcdOperation a note in the status of a cluster is about. Pure.
-// Danger avoided: an operation is deleted and applied again with another spec, and the new one gets the work or the result of the old one.
+// Danger avoided: an operation is deleted and applied again with another spec, and the new one gets the work or the
+// result of the old one.
 import { deepEqual } from '../../values/deep-equal.ts';
 import { isCreatedAfter, parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -28,7 +29,10 @@ export const operationIdentityOf = ({ metadata, status }: EtcdOperation): Operat
   ...(status?.startTime === undefined ? {} : { acceptedAt: parseTimeMs(status.startTime) }),
 });
 
-/** Names the EtcdOperation that a part of the status is for. Empty if the spec of the cluster has asked. An older operator has written only the name. */
+/**
+ * Names the EtcdOperation that a part of the status is for. Empty if the spec of the cluster has asked. An older
+ * operator has written only the name.
+ */
 export interface OperationNote {
   readonly operation?: string;
   readonly operationUID?: string;
@@ -43,8 +47,8 @@ const isNoteOf = (note: OperationNote, { operation, uid }: OperationIdentity, fi
   note.operationUID === undefined ? note.operation === operation && fits : note.operationUID === uid;
 
 /**
- * Whether `status.restore` belongs to this operation. `claimCreatedAt`: of the PVC that gets the data. Before that PVC exists, two operations with the same
- * `restore` ask for the same work.
+ * Whether `status.restore` belongs to this operation. `claimCreatedAt`: of the PVC that gets the data. Before that PVC
+ * exists, two operations with the same `restore` ask for the same work.
  */
 export function isOwnRestore(
   note: RestoreStatus,
@@ -56,8 +60,8 @@ export function isOwnRestore(
 }
 
 /**
- * Whether a recovery in a cluster's status belongs to this EtcdOperation. The record's time is by the operator's clock, which can be behind the API server's.
- * So it is compared with the earlier of the operation's creation and acceptance.
+ * Whether a recovery in a cluster's status belongs to this EtcdOperation. The record's time is by the operator's clock,
+ * which can be behind the API server's. So it is compared with the earlier of the operation's creation and acceptance.
  */
 export function isOwnRecovery(note: RecoveryStatus, operation: OperationIdentity): boolean {
   const existedAt = Math.min(operation.createdAt, operation.acceptedAt ?? Infinity);

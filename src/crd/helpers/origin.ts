@@ -1,5 +1,5 @@
-// Backup tools bring objects back with their labels and annotations, but with another UID and without their status. Such an object looks new,
-// and its work would be done a second time. This file tells the two apart. Pure.
+// Backup tools bring objects back with their labels and annotations, but with another UID and without their status.
+// Such an object looks new, and its work would be done a second time. This file tells the two apart. Pure.
 // Why by these signs: docs/decisions/0024-objects-that-come-back.md
 import type { KubeObject } from '../../kube/objects.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
@@ -20,7 +20,10 @@ export interface ObjectOrigin {
   readonly location?: StoredLocation;
 }
 
-/** Where a snapshot's data is. Without the ServiceAccount: the author of an annotation must not choose the identity of a Pod. */
+/**
+ * Where a snapshot's data is. Without the ServiceAccount: the author of an annotation must not choose the identity of a
+ * Pod.
+ */
 interface StoredLocation {
   readonly destination: Destination;
   readonly manifest: string;
@@ -37,7 +40,10 @@ export function originAnnotationToWrite({ metadata }: KubeObject, location?: Sto
 
 const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** Reduces kubectl's last-applied annotation to the identity and data location of the exported object that it holds. Empty if it holds no export. */
+/**
+ * Reduces kubectl's last-applied annotation to the identity and data location of the exported object that it holds.
+ * Empty if it holds no export.
+ */
 export function exportedOrigin(notes: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const origin = originInExport(notes);
   if (origin === undefined) return {};
@@ -52,13 +58,19 @@ function originInExport(notes: Readonly<Record<string, string>>): ObjectOrigin |
   return parseOrigin({ ...Object(metadata), location: location ?? incompleteLocation });
 }
 
-/** The identity that an object had before a backup or export: from the origin annotation, or else from kubectl's last-applied annotation. */
+/**
+ * The identity that an object had before a backup or export: from the origin annotation, or else from kubectl's
+ * last-applied annotation.
+ */
 function notedOrigin({ metadata }: KubeObject): ObjectOrigin | undefined {
   const notes = metadata?.annotations ?? {};
   return parseOrigin(parseAnnotationObject(notes[annotations.origin])) ?? originInExport(notes);
 }
 
-/** The recorded origin of the object. Undefined also if somebody has used the object as a template for one with another name. */
+/**
+ * The recorded origin of the object. Undefined also if somebody has used the object as a template for one with another
+ * name.
+ */
 export function originOf(object: KubeObject): ObjectOrigin | undefined {
   const origin = notedOrigin(object);
   const { name = '' } = object.metadata ?? {};
@@ -67,7 +79,9 @@ export function originOf(object: KubeObject): ObjectOrigin | undefined {
   return isSame ? origin : undefined;
 }
 
-/** Validates parsed JSON as the identity of an object from before a backup tool restored it. Undefined if it is invalid. */
+/**
+ * Validates parsed JSON as the identity of an object from before a backup tool restored it. Undefined if it is invalid.
+ */
 function parseOrigin({
   namespace = '',
   name,
@@ -97,8 +111,8 @@ type ObjectWithConditions = KubeObject & {
 export const isNeverReconciled = ({ status }: ObjectWithConditions): boolean => status?.conditions === undefined;
 
 /**
- * Whether a backup tool or an export has brought the object back without its status. `hasOtherSign` counts for an object without the origin annotation, as an
- * earlier operator has left it.
+ * Whether a backup tool or an export has brought the object back without its status. `hasOtherSign` counts for an
+ * object without the origin annotation, as an earlier operator has left it.
  */
 export function isRestoredObject(object: ObjectWithConditions, hasOtherSign = false): boolean {
   if (!isNeverReconciled(object)) return false;
@@ -106,19 +120,29 @@ export function isRestoredObject(object: ObjectWithConditions, hasOtherSign = fa
   return hasOtherSign || object.metadata?.labels?.[veleroRestoreLabel] !== undefined;
 }
 
-// Rediscovery: for an EtcdSnapshot that a backup tool has restored, the operator searches the store until it finds the data.
+// Rediscovery: for an EtcdSnapshot that a backup tool has restored, the operator searches the store until it finds the
+// data.
 
-/** The reason of the condition Complete while the data of a restored EtcdSnapshot is looked for in the store. Each other sign of that state can disappear. */
+/**
+ * The reason of the condition Complete while the data of a restored EtcdSnapshot is looked for in the store. Each other
+ * sign of that state can disappear.
+ */
 export const rediscoveryReason = 'CameBack';
 
 /** Whether the status of an EtcdSnapshot says that its data is being looked for in the store. */
 export const isMarkedForRediscovery = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === rediscoveryReason) === true;
 
-/** How long to expect more restored objects. A backup tool creates one after another, mostly the oldest first, and nothing says which one is the last. */
+/**
+ * How long to expect more restored objects. A backup tool creates one after another, mostly the oldest first, and
+ * nothing says which one is the last.
+ */
 const restoreSettleMs = 60_000;
 
-/** Whether a backup tool has just restored the EtcdSnapshot. Data that is older than its object also shows one that came back with its status. */
+/**
+ * Whether a backup tool has just restored the EtcdSnapshot. Data that is older than its object also shows one that came
+ * back with its status.
+ */
 export function isRecentlyRestored(snapshot: EtcdSnapshot, now: number): boolean {
   const createdAt = parseTimeMs(snapshot.metadata?.creationTimestamp ?? '');
   const isBack = isMarkedForRediscovery(snapshot) || parseTimeMs(snapshot.status?.completionTime ?? '') < createdAt;
@@ -131,7 +155,10 @@ export interface SnapshotCreators {
   readonly schedule?: EtcdSnapshotSchedule | undefined;
 }
 
-/** Whether the EtcdSnapshot came back without its status, so that its data must be found in the store, and no new snapshot taken. */
+/**
+ * Whether the EtcdSnapshot came back without its status, so that its data must be found in the store, and no new
+ * snapshot taken.
+ */
 export function needsRediscovery(snapshot: EtcdSnapshot, { cluster, schedule }: SnapshotCreators): boolean {
   if (!isNeverReconciled(snapshot)) return isMarkedForRediscovery(snapshot);
   const { finalizers = [], labels: its = {} } = snapshot.metadata ?? {};
@@ -140,13 +167,16 @@ export function needsRediscovery(snapshot: EtcdSnapshot, { cluster, schedule }: 
   return isRestoredObject(snapshot, finalizers.includes(snapshotFinalizer) || isFromBefore);
 }
 
-/** Whether the snapshot is of an earlier cluster with this name: the snapshot from before an upgrade names the UID of its cluster. */
+/**
+ * Whether the snapshot is of an earlier cluster with this name: the snapshot from before an upgrade names the UID of
+ * its cluster.
+ */
 const isOfEarlierCluster = ({ metadata }: EtcdSnapshot, cluster: KubeObject | undefined): boolean =>
   ![undefined, cluster?.metadata?.uid].includes(metadata?.labels?.[labels.clusterUID]);
 
 /**
- * Whether the schedule cannot have created this snapshot now: it creates no run from before its own creation, or from before its last run. The name says when
- * the run was due.
+ * Whether the schedule cannot have created this snapshot now: it creates no run from before its own creation, or from
+ * before its last run. The name says when the run was due.
  */
 function isOfEarlierRun({ metadata }: EtcdSnapshot, schedule: EtcdSnapshotSchedule | undefined): boolean {
   const { name = '', labels: its = {}, creationTimestamp } = metadata ?? {};

@@ -1,6 +1,9 @@
 // What `pod.env` and `pod.volumeMounts` must leave alone, as patterns for CEL and for the plugin.
 
-/** Regular expression for the environment variables that users cannot set: those that etcd and etcdctl read, and those that the operator sets. */
+/**
+ * Regular expression for the environment variables that users cannot set: those that etcd and etcdctl read, and those
+ * that the operator sets.
+ */
 export const reservedVariablePattern =
   '^(ETCD_.*|ETCDCTL_.*|GOMAXPROCS|GOMEMLIMIT|MEMORY_LIMIT_MIB|OTEL_EXPORTER_OTLP_CERTIFICATE)$';
 

@@ -1,5 +1,6 @@
-// The security contexts of members and agents. The defaults follow the Pod Security level "restricted", with a read-only root file system. Each
-// field of the spec replaces the default of that field. Also what the status says if a Pod does not start because of its user. Pure.
+// The security contexts of members and agents. The defaults follow the Pod Security level "restricted", with a
+// read-only root file system. Each field of the spec replaces the default of that field. Also what the status says if a
+// Pod does not start because of its user. Pure.
 import type { V1PodSecurityContext, V1SecurityContext } from '@kubernetes/client-node';
 import type { Raw } from '../../kube/objects.ts';
 import type { EtcdClusterSpec } from '../schema/etcdcluster.ts';
@@ -10,7 +11,10 @@ const nonRootID = 65532;
 /** The part of an EtcdCluster's spec that decides the security contexts. */
 type Spec = Pick<EtcdClusterSpec, 'pod'>;
 
-/** The security context of a cluster's member and agent Pods: non-root defaults, overridden by `spec.pod.securityContext`. */
+/**
+ * The security context of a cluster's member and agent Pods: non-root defaults, overridden by
+ * `spec.pod.securityContext`.
+ */
 export const podSecurityContextOf = ({ pod }: Spec): Raw<V1PodSecurityContext> => ({
   runAsNonRoot: true,
   ...(pod?.securityProfile === 'Platform' ? {} : { runAsUser: nonRootID, runAsGroup: nonRootID, fsGroup: nonRootID }),
@@ -21,7 +25,10 @@ export const podSecurityContextOf = ({ pod }: Spec): Raw<V1PodSecurityContext> =
   ...pod?.securityContext,
 });
 
-/** The security context of a cluster's containers: restrictive defaults, overridden by `spec.pod.containerSecurityContext`. */
+/**
+ * The security context of a cluster's containers: restrictive defaults, overridden by
+ * `spec.pod.containerSecurityContext`.
+ */
 export const containerSecurityContextOf = ({ pod }: Spec): Raw<V1SecurityContext> => ({
   allowPrivilegeEscalation: false,
   readOnlyRootFilesystem: true,
@@ -29,7 +36,10 @@ export const containerSecurityContextOf = ({ pod }: Spec): Raw<V1SecurityContext
   ...pod?.containerSecurityContext,
 });
 
-/** Removes from OpenShift's refusal the SecurityContextConstraints that the Pod cannot use. It lists them all, and the cause would be cut off. */
+/**
+ * Removes from OpenShift's refusal the SecurityContextConstraints that the Pod cannot use. It lists them all, and the
+ * cause would be cut off.
+ */
 export const stripUnusableSCCs = (refusal: string): string =>
   refusal
     .replaceAll(/(, )?provider "[^"]+": Forbidden: not usable by user or serviceaccount/g, '')
@@ -41,7 +51,9 @@ export const refusedUserAdvice = (refusal: string): string | undefined =>
     ? 'Set `pod.securityProfile` to Platform, and name no user or group in the security contexts of `pod`'
     : undefined;
 
-/** Cause and remedy if the kubelet says that the user of the image is root, or a name. Undefined for its other messages. */
+/**
+ * Cause and remedy if the kubelet says that the user of the image is root, or a name. Undefined for its other messages.
+ */
 export const missingPodUserMessage = (message = ''): string | undefined =>
   /has runAsNonRoot and image (will run as root|has non-numeric user)/.test(message)
     ? 'the Pod gets no user: remove `pod.securityProfile`, or set `pod.securityContext.runAsUser`'

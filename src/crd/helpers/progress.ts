@@ -9,8 +9,8 @@ const updateIntervalMs = 5_000;
 const estimateExpiryMs = 30_000;
 
 /**
- * Converts a measurement of work done to a progress status with the estimated time left. `before` is the last status of the same work.
- * Another unit or a smaller amount starts a new estimate.
+ * Converts a measurement of work done to a progress status with the estimated time left. `before` is the last status of
+ * the same work. Another unit or a smaller amount starts a new estimate.
  */
 export function progressStatusOf(progress: Progress, before: ProgressStatus | undefined, now: number): ProgressStatus {
   if (before?.unit !== progress.unit) return firstStatus(progress, now);
@@ -32,7 +32,10 @@ const firstStatus = ({ done, total, unit }: Progress, now: number): ProgressStat
     leftAtStart: total === undefined ? undefined : Math.max(0, total - done),
   });
 
-/** The time left, by how fast the rest has shrunk since the start. So it also holds for a total that grows, as when a member catches up. */
+/**
+ * The time left, by how fast the rest has shrunk since the start. So it also holds for a total that grows, as when a
+ * member catches up.
+ */
 function estimate({ done, total }: Progress, before: ProgressStatus, now: number): Partial<ProgressStatus> {
   const { startTime, leftAtStart = 0 } = before;
   const left = (total ?? Infinity) - done;

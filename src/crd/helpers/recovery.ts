@@ -19,7 +19,9 @@ export const defaultRevisionJump = 1_000_000_000;
 
 export const isPointInTimeRestore = ({ target = 'Snapshot' }: Restore): boolean => target !== 'Snapshot';
 
-/** The names of all voters after a loss of quorum, grouped by whether their data survives, is unreachable, or is lost. */
+/**
+ * The names of all voters after a loss of quorum, grouped by whether their data survives, is unreachable, or is lost.
+ */
 export interface SurvivingData {
   readonly survivors: readonly string[];
   readonly away: readonly string[];
@@ -36,7 +38,10 @@ export interface RecoveryRequest {
   readonly givenUp?: readonly string[] | undefined;
 }
 
-/** The members whose data a quorum recovery can continue with. Without a member that has data, a person can name the old PVC. */
+/**
+ * The members whose data a quorum recovery can continue with. Without a member that has data, a person can name the old
+ * PVC.
+ */
 export function recoveryCandidates(
   left: SurvivingData,
   { survivor, givenUp = [] }: RecoveryRequest,
@@ -86,24 +91,31 @@ function whyNoCandidate({ survivors, oldPVC }: SurvivingData, { survivor, givenU
     : `no member has data. To continue with the data from before the last recovery, set survivor to ${oldPVC}`;
 }
 
-// An EtcdOperation is for the outage of its time. All times are by the clock of the operator, in milliseconds since the epoch.
+// An EtcdOperation is for the outage of its time. All times are by the clock of the operator, in milliseconds since the
+// epoch.
 
 /** The longest delay until a cluster's status reports a loss of quorum: members that hang hold up an observation. */
 export const lossDetectionDelayMs = 10_000;
 
-/** Whether `time` is so late that the author of the operation could not know of the event. `acceptedAt`: when the operator first saw the operation. */
+/**
+ * Whether `time` is so late that the author of the operation could not know of the event. `acceptedAt`: when the
+ * operator first saw the operation.
+ */
 const isAfterAcceptance = (acceptedAt: number, time: number): boolean => time > acceptedAt + lossDetectionDelayMs;
 
 export const availableConditionOf = (status: EtcdClusterStatus | undefined): Condition | undefined =>
   status?.conditions?.find(({ type }) => type === 'Available');
 
-/** Whether the cluster was available since the operation was accepted, or possibly was. Members that a person has given up can have newer writes now. */
+/**
+ * Whether the cluster was available since the operation was accepted, or possibly was. Members that a person has given
+ * up can have newer writes now.
+ */
 export const isLaterOutage = (status: EtcdClusterStatus | undefined, acceptedAt: number): boolean =>
   isAfterAcceptance(acceptedAt, parseTimeMs(availableConditionOf(status)?.lastTransitionTime ?? ''));
 
 /**
- * The members with data that a RecoverQuorum would discard, although they possibly came back after it was accepted. They
- * can have more data than the chosen one.
+ * The members with data that a RecoverQuorum would discard, although they possibly came back after it was accepted.
+ * They can have more data than the chosen one.
  * `since`: since when the lists of surviving members hold.
  */
 export function overlookedSurvivors(

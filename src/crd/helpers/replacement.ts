@@ -1,4 +1,5 @@
-// Which cluster has taken over from another one. The annotation of the old EtcdCluster and the file in its history say the same. Pure.
+// Which cluster has taken over from another one. The annotation of the old EtcdCluster and the file in its history say
+// the same. Pure.
 import type { EtcdCluster } from '../schema/etcdcluster.ts';
 import { annotations } from '../labels.ts';
 
@@ -24,6 +25,9 @@ export function parseSuccessor(note: string | undefined, sourceID: string | unde
   return of !== undefined && of === sourceID && of !== clusterID ? { clusterID, name } : undefined;
 }
 
-/** The successor that the cluster's annotation names. The annotation stays readable while no member runs, unlike the fence, which is in the data. */
+/**
+ * The successor that the cluster's annotation names. The annotation stays readable while no member runs, unlike the
+ * fence, which is in the data.
+ */
 export const annotatedSuccessorOf = ({ metadata, status }: EtcdCluster): Successor | undefined =>
   parseSuccessor(metadata?.annotations?.[annotations.replacedBy], status?.clusterID);

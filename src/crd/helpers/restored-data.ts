@@ -13,7 +13,10 @@ export function describeRequestedData(restore: Restore | undefined): string {
   }[target];
 }
 
-/** Describes the data that a restore or a recovery has brought. The status knows the point in time only until the next restore. */
+/**
+ * Describes the data that a restore or a recovery has brought. The status knows the point in time only until the next
+ * restore.
+ */
 export function describeRecoveredData(
   restore: Restore | undefined,
   { survivor, newClusterID, possiblyIncomplete }: RecoveryStatus,

@@ -1,4 +1,5 @@
-// The warning about a CA rotation, on its way from the controller of certificates to the status: an annotation of the trust ConfigMap. Pure.
+// The warning about a CA rotation, on its way from the controller of certificates to the status: an annotation of the
+// trust ConfigMap. Pure.
 import { annotations } from '../labels.ts';
 
 /** The status reasons that tell users to reload a rotated CA or certificate, or that a CA rotation is held. */
@@ -19,7 +20,10 @@ export const isRotationReason = (reason: string): reason is RotationNotice['reas
 export const serializeRotationNotice = (notice: RotationNotice | undefined): string =>
   notice === undefined ? '' : [notice.reason, notice.message, notice.action].join('\n');
 
-/** Reads the notice to users about a CA or certificate rotation from an object's annotations. Undefined if there is no valid one. */
+/**
+ * Reads the notice to users about a CA or certificate rotation from an object's annotations. Undefined if there is no
+ * valid one.
+ */
 export function parseRotationNotice(notes: Readonly<Record<string, string>>): RotationNotice | undefined {
   const [reason = '', message = '', action = ''] = (notes[annotations.rotationNotice] ?? '').split('\n');
   return isRotationReason(reason) ? { reason, message, action } : undefined;

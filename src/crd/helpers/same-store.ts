@@ -17,11 +17,17 @@ const addressOf = ({ s3, azure }: Destination): string =>
 export const isSameStore = (a: Destination, b: Destination): boolean =>
   bucketOf(a) === bucketOf(b) && addressOf(a) === addressOf(b);
 
-/** The later backup destination, if it leads to the same store as the known one with other settings, such as new Secrets. */
+/**
+ * The later backup destination, if it leads to the same store as the known one with other settings, such as new
+ * Secrets.
+ */
 export const alternativeDestination = (known: Destination, later: Destination | undefined): Destination | undefined =>
   later !== undefined && isSameStore(known, later) ? differingDestination(known, later) : undefined;
 
-/** The destination that a person has set on this very EtcdSnapshot, if it differs. Only that can give the bucket another address. */
+/**
+ * The destination that a person has set on this very EtcdSnapshot, if it differs. Only that can give the bucket another
+ * address.
+ */
 export function editedDestination(known: Destination, { metadata, spec }: EtcdSnapshot): Destination | undefined {
   const own = (metadata?.generation ?? 1) > 1 ? spec.destination : undefined;
   return own !== undefined && bucketOf(own) === bucketOf(known) ? differingDestination(known, own) : undefined;

@@ -1,7 +1,10 @@
 // What the operation Switch and the rules of its cluster agree on. Pure.
 import type { SwitchStatus } from '../schema/switch.ts';
 
-/** The time within which a requested cutover must begin, or else never does. It stops writes for a moment, which must not come as a surprise hours later. */
+/**
+ * The time within which a requested cutover must begin, or else never does. It stops writes for a moment, which must
+ * not come as a surprise hours later.
+ */
 export const switchStartDeadlineMs = 60_000;
 
 /** Names the writes that the source has accepted after the takeover. */

@@ -1,12 +1,13 @@
-// Tenants are the EtcdUsers of other namespaces. Their certificates stay valid after they have gone, and only authentication confines them. Pure.
+// Tenants are the EtcdUsers of other namespaces. Their certificates stay valid after they have gone, and only
+// authentication confines them. Pure.
 import type { EtcdCluster, EtcdClusterSpec } from '../schema/etcdcluster.ts';
 
 /** Whether the cluster delegates key prefixes to the EtcdUsers of other namespaces. */
 const hasDelegations = ({ auth }: EtcdClusterSpec): boolean => (auth?.delegations ?? []).length > 0;
 
 /**
- * Whether members may start only on data with authentication on, because the cluster has or had tenants (EtcdUsers of other namespaces).
- * After the last tenant, only the spec can turn authentication off.
+ * Whether members may start only on data with authentication on, because the cluster has or had tenants (EtcdUsers of
+ * other namespaces). After the last tenant, only the spec can turn authentication off.
  */
 export function needsAuthInData({ spec, status }: EtcdCluster): boolean {
   const { tenants } = { ...status };
@@ -14,8 +15,8 @@ export function needsAuthInData({ spec, status }: EtcdCluster): boolean {
 }
 
 /**
- * The message if the first restore would turn authentication off despite delegations. A mistake only until the first member starts: a cluster that has started
- * so can get delegations later.
+ * The message if the first restore would turn authentication off despite delegations. A mistake only until the first
+ * member starts: a cluster that has started so can get delegations later.
  */
 export const tenantRestoreProblems = (spec: EtcdClusterSpec): readonly string[] =>
   hasDelegations(spec) && spec.bootstrap?.restore?.auth === 'TurnOff'

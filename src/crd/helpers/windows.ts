@@ -13,7 +13,10 @@ export interface WindowsClosed {
   readonly until?: number;
 }
 
-/** Until when all maintenance windows are closed. Undefined if changes are allowed now: a window is open, or there are no windows. */
+/**
+ * Until when all maintenance windows are closed. Undefined if changes are allowed now: a window is open, or there are
+ * no windows.
+ */
 export function windowsClosedAt(windows: readonly MaintenanceWindow[], now: number): WindowsClosed | undefined {
   if (windows.length === 0) return undefined;
   const [next] = windows.flatMap((window) => currentOrNextOpening(window, now) ?? []).sort((a, b) => a - b);
@@ -27,13 +30,19 @@ const currentOrNextOpening = (
   now: number,
 ): number | undefined => nextCronTime(schedule, timeZone, now - durationMs(duration));
 
-/** The warning that a maintenance window's time zone, such as Local, stands for the machine's own and is read as UTC. Empty if there is no such window. */
+/**
+ * The warning that a maintenance window's time zone, such as Local, stands for the machine's own and is read as UTC.
+ * Empty if there is no such window.
+ */
 export function timeZoneWarnings({ maintenance }: EtcdClusterSpec): readonly string[] {
   const zone = maintenance?.windows?.map(({ timeZone }) => timeZone).find(isMachineZone);
   return zone === undefined ? [] : [readAsUTC('maintenance.windows: timeZone', zone)];
 }
 
-/** Whether the schedule ever fires. False for what earlier CRDs stored, such as February 30, and for rare forms of such days. */
+/**
+ * Whether the schedule ever fires. False for what earlier CRDs stored, such as February 30, and for rare forms of such
+ * days.
+ */
 export const isValidSchedule = (schedule: string): boolean => nextCronTime(schedule, 'UTC', 0) !== undefined;
 
 /** Whether the operator knows the time zone. The API server can know more. */

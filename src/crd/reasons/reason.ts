@@ -2,8 +2,8 @@
 
 /**
  * The category of a status reason.
- * work: the operator changes something. waiting: something comes by itself. purpose: the spec asks for this state. person: a person must act.
- * warning: a risk that lasts, and stops nothing.
+ * work: the operator changes something. waiting: something comes by itself. purpose: the spec asks for this state.
+ * person: a person must act. warning: a risk that lasts, and stops nothing.
  */
 export type Nature = 'work' | 'waiting' | 'purpose' | 'person' | 'warning';
 

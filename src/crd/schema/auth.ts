@@ -35,7 +35,9 @@ export const permissionSchema = (message: string) =>
     },
   );
 
-/** The length limit for names of etcd users and roles. etcd has no limit, but Kubernetes needs one to accept the rules. */
+/**
+ * The length limit for names of etcd users and roles. etcd has no limit, but Kubernetes needs one to accept the rules.
+ */
 const nameLengthLimits = { maxLength: 253 };
 
 /** The schema of an etcd role in `spec.auth.roles`: its name and permissions. */
@@ -54,7 +56,10 @@ const roleSchema = object('A role.', {
   ),
 });
 
-/** CEL: a user's name is valid for a certificate and its Secret. The common name of a certificate has at most 64 characters. */
+/**
+ * CEL: a user's name is valid for a certificate and its Secret. The common name of a certificate has at most 64
+ * characters.
+ */
 const fitsCertificateCEL = `size(self.name) <= 64 && self.name.matches('${patterns.secretName}')`;
 
 /** The schema of an etcd user in an EtcdCluster's `spec.auth.users`. */

@@ -10,7 +10,10 @@ import { patterns } from './patterns.ts';
 import { envVarSchema } from './pod-additions.ts';
 import { flag, list, memoryUnitRule, object, opaque, quantities, strings, text, unlessStored } from './schema.ts';
 
-/** The schema of backup encryption: the age recipients for which snapshots are encrypted. Each one can decrypt them alone. */
+/**
+ * The schema of backup encryption: the age recipients for which snapshots are encrypted. Each one can decrypt them
+ * alone.
+ */
 export const encryptionSchema = object('Who can open the snapshots.', {
   recipients: list(
     'Public keys of age. At most 16. An empty list: no encryption.',

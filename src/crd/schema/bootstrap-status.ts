@@ -1,4 +1,5 @@
-// The schemas of `status.bootstrap` and `status.restore`: the first members of a cluster, and the data that they start with.
+// The schemas of `status.bootstrap` and `status.restore`: the first members of a cluster, and the data that they start
+// with.
 import { Type } from '@sinclair/typebox';
 import { reachedSchema, type Restore } from './restore.ts';
 import { flag, integer, list, object, opaque, operationUIDField, text, time } from './schema.ts';

@@ -17,5 +17,8 @@ export function checkRequestOf({ check: given }: EtcdOperationSpec): CheckReques
   return { writesPerSecond, durationMs: durationMs(lasts), faults };
 }
 
-/** The name of the Pod that generates a performance test's load. Each EtcdOperation has one such name, so it never has two agents. */
+/**
+ * The name of the Pod that generates a performance test's load. Each EtcdOperation has one such name, so it never has
+ * two agents.
+ */
 export const checkAgentName = ({ operation, uid }: CheckNote): string => `${operation}-${uid.slice(0, 8)}`;

@@ -8,7 +8,10 @@ import { choice, integer, list, object, text, time, openEnum } from './schema.ts
 /** The shortest and the longest duration of a performance test. */
 const durationBounds = { least: '10s', most: '10m' };
 
-/** The duration that each fault needs: the member must be back before the next fault, and the agent must see writes go on after the last one. */
+/**
+ * The duration that each fault needs: the member must be back before the next fault, and the agent must see writes go
+ * on after the last one.
+ */
 const minSecondsPerFault = 20;
 
 /** The schema of a fault that a performance test injects. */

@@ -1,4 +1,5 @@
-// The schema of fields with a cron schedule and its time zone, and their rules. windows.ts checks what needs a calendar.
+// The schema of fields with a cron schedule and its time zone, and their rules. windows.ts checks what needs a
+// calendar.
 import type { TUnsafe } from '@sinclair/typebox';
 import { monthNames, weekdayNames } from '../../values/cron.ts';
 import { zoneFolderPattern, machineZonePattern } from '../../values/time.ts';
@@ -46,14 +47,20 @@ const februaryPattern = '0?2|feb[a-z]*';
 /** Regular expression for the months without a 31st day, in a cron schedule. */
 const shortMonthsPattern = `${februaryPattern}|0?[469]|11|(apr|jun|sep|nov)[a-z]*`;
 
-/** Regular expression for a cron schedule on a date such as February 30 or April 31, without a day of the week that counts instead. */
+/**
+ * Regular expression for a cron schedule on a date such as February 30 or April 31, without a day of the week that
+ * counts instead.
+ */
 const impossibleDatePattern = `(?i) (${listPattern('(30|31|30-31)')} +${listPattern(`(${februaryPattern})`)}|31 +${listPattern(`(${shortMonthsPattern})`)}) +[*?]$`;
 
 /** CEL: the value is a cron schedule. It is trimmed, because a block of YAML ends with a line break. */
 export const isCronCEL = (value: string): string =>
   `(${value}.trim().matches('${schedulePattern}') && !${value}.trim().matches('${impossibleDatePattern}'))`;
 
-/** CEL: the value is a time zone. For a zone that the API server does not know, it puts its own error before the sentence of the rule. */
+/**
+ * CEL: the value is a time zone. For a zone that the API server does not know, it puts its own error before the
+ * sentence of the rule.
+ */
 export const isTimeZoneCEL = (value: string): string =>
   [
     `${value}.matches('^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9_+-]+)*$')`,

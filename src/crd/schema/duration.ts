@@ -11,7 +11,10 @@ export interface DurationBounds {
   readonly most?: string;
 }
 
-/** CEL for the length of a duration in seconds. `duration()` knows neither days nor weeks: they count as one hour first, then the others follow. */
+/**
+ * CEL for the length of a duration in seconds. `duration()` knows neither days nor weeks: they count as one hour first,
+ * then the others follow.
+ */
 export function durationSecondsCEL(field: string): string {
   const asHours = `duration(${field}.replace('d', 'h').replace('w', 'h')).getSeconds()`;
   const otherHours = `(${field}.contains('w') ? 167.0 : ${field}.contains('d') ? 23.0 : 0.0)`;

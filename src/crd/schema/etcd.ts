@@ -58,7 +58,10 @@ const intervalRules: readonly CELRule[] = [
   },
 ].map(unlessStored);
 
-/** Patterns for the etcd flags that take a duration, an integer or a boolean, and for the values that Go accepts. With another value, etcd does not start. */
+/**
+ * Patterns for the etcd flags that take a duration, an integer or a boolean, and for the values that Go accepts. With
+ * another value, etcd does not start.
+ */
 const typedArguments = [
   {
     names: '.*-(interval|timeout|duration|min-time)',

@@ -1,4 +1,5 @@
-// EtcdCluster: the only source of its types and its CRD. After a change, run `npm run check -- --write`. Running code imports only types.
+// EtcdCluster: the only source of its types and its CRD. After a change, run `npm run check -- --write`. Running code
+// imports only types.
 import { Type, type Static } from '@sinclair/typebox';
 import { minors } from '../../etcd/versions.ts';
 import type { KubeObject } from '../../kube/objects.ts';
@@ -32,7 +33,10 @@ import { clusterStatusSchema, type EtcdClusterStatus } from './status.ts';
 import { storageSchema, storageTransitionRules } from './storage.ts';
 import { tlsSchema } from './tls.ts';
 
-/** The CEL rules of `spec.version`: an etcd version X.Y.Z of a supported minor, and not below the oldest supported patch. */
+/**
+ * The CEL rules of `spec.version`: an etcd version X.Y.Z of a supported minor, and not below the oldest supported
+ * patch.
+ */
 const versionRules: readonly CELRule[] = [
   unlessStored({ rule: `self.matches('${versionPattern}')`, message: messages.version }),
   ...Object.values(minors).map(({ oldest, newest }) => {

@@ -12,7 +12,10 @@ import { choice, flag, list, object, text, time, unlessStored, openEnum, type CE
 import { conditionSchema, observedGeneration } from './status.ts';
 import { usageReportSchema, usageSchema } from './usage.ts';
 
-/** The values of an EtcdOperation's `spec.type`. Each type has a line in `operationTypes` of controllers/operation/plan.ts. */
+/**
+ * The values of an EtcdOperation's `spec.type`. Each type has a line in `operationTypes` of
+ * controllers/operation/plan.ts.
+ */
 const operationTypeNames = [
   'AnalyzeUsage',
   'CheckIntegrity',
@@ -32,7 +35,8 @@ export type OperationType = (typeof operationTypeNames)[number];
 
 /**
  * How an EtcdOperation has ended.
- * Refused: the operator has changed nothing, and never begins again. Of those that have begun, only a Switch fails: it is rolled back first.
+ * Refused: the operator has changed nothing, and never begins again. Of those that have begun, only a Switch fails: it
+ * is rolled back first.
  */
 export type OperationResult = 'Succeeded' | 'Refused' | 'Failed';
 

@@ -10,7 +10,9 @@ import { maxClusterNameLength, maxOperationNameLength, patterns } from './patter
 import { choice, flag, integer, list, object, opaque, size, text, time, openEnum, type CELRule } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
 
-/** Builds the schema of a snapshot's `deletionPolicy`: whether its data is deleted with the EtcdSnapshot, or retained. */
+/**
+ * Builds the schema of a snapshot's `deletionPolicy`: whether its data is deleted with the EtcdSnapshot, or retained.
+ */
 export const deletionPolicySchema = (byDefault: 'Retain' | 'Delete') =>
   choice(
     `What happens to the data in the store when the EtcdSnapshot is deleted. The newest good snapshot of a cluster always stays. All data stays when the namespace or the CRD is deleted. Default: ${byDefault}.`,
@@ -18,7 +20,10 @@ export const deletionPolicySchema = (byDefault: 'Retain' | 'Delete') =>
     { default: byDefault },
   );
 
-/** The schema fields for how a snapshot is taken, such as destination and compression. Schedules have the same fields in their template. */
+/**
+ * The schema fields for how a snapshot is taken, such as destination and compression. Schedules have the same fields in
+ * their template.
+ */
 export const snapshotFields = {
   destination: Type.Optional(destinationSchema),
   compression: choice('How the data is compressed. Default: Zstd.', ['Zstd', 'None'], { default: 'Zstd' }),

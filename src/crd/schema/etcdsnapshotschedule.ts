@@ -1,4 +1,5 @@
-// EtcdSnapshotSchedule: regular snapshots of a cluster, and which of them stay. The only source of its types and its CRD.
+// EtcdSnapshotSchedule: regular snapshots of a cluster, and which of them stay. The only source of its types and its
+// CRD.
 import { Type, type Static } from '@sinclair/typebox';
 import type { KubeObject } from '../../kube/objects.ts';
 import { cronScheduleSchema, isCronCEL, isTimeZoneCEL, timeZoneSchema } from './cron.ts';

@@ -1,4 +1,5 @@
-// EtcdUser: a user of etcd for one application, and the Secret with its credentials. The only source of its types and its CRD.
+// EtcdUser: a user of etcd for one application, and the Secret with its credentials. The only source of its types and
+// its CRD.
 import { Type, type Static } from '@sinclair/typebox';
 import type { KubeObject } from '../../kube/objects.ts';
 import { permissionSchema } from './auth.ts';

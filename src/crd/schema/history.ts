@@ -94,7 +94,10 @@ export const backupStatusSchema = object(
   },
 );
 
-/** The schema fields of `status.integrity` for continuous backup: the last revision with equal data on all voters, and the members that diverged. */
+/**
+ * The schema fields of `status.integrity` for continuous backup: the last revision with equal data on all voters, and
+ * the members that diverged.
+ */
 export const historyIntegrityFields = {
   equalRevision: Type.Optional(
     revisionField('The last compacted revision at which all voters had the same data. Only with spec.backup.history.'),

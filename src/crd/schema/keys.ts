@@ -20,7 +20,10 @@ const decryptionSecret = Type.Optional(
   }),
 );
 
-/** The schema of an EtcdOperation's `spec.restoreKeys`: which keys to restore from the continuous backup, and to which point. */
+/**
+ * The schema of an EtcdOperation's `spec.restoreKeys`: which keys to restore from the continuous backup, and to which
+ * point.
+ */
 export const restoreKeysSchema = object(
   'For the type RestoreKeys: the keys that come back, and their recovery target. The cluster needs backup.history.',
   {
@@ -55,7 +58,9 @@ export const restoreKeysSchema = object(
   },
 );
 
-/** The schema of the parameters of a ListChanges operation, which lists the changes of one key in the continuous backup. */
+/**
+ * The schema of the parameters of a ListChanges operation, which lists the changes of one key in the continuous backup.
+ */
 export const listChangesSchema = object('For the type ListChanges: the key. The cluster needs backup.history.', {
   key: keyField('The whole name of the key.', messages.keysEmptyKey),
   time: Type.Optional(time('Only changes up to this point in time count. Default: up to the end of the history.')),
@@ -112,7 +117,10 @@ const keyChangesSchema = object('For the type ListChanges: the result. It has no
 /** The schema of what a RestoreKeys operation would change. */
 const previewSchema = keysOutcomeSchema('For the type RestoreKeys: what the operation would change. It has no values.');
 
-/** The schema fields of an EtcdOperation's status for the types RestoreKeys and ListChanges: preview, restored keys and listed changes. */
+/**
+ * The schema fields of an EtcdOperation's status for the types RestoreKeys and ListChanges: preview, restored keys and
+ * listed changes.
+ */
 export const keysStatusFields = {
   preview: Type.Optional(previewSchema),
   restored: Type.Optional(

@@ -1,4 +1,5 @@
-// The schema of `spec.maintenance`: when changes can reach the members, and when databases are defragmented. src/crd/helpers/windows.ts reads the windows.
+// The schema of `spec.maintenance`: when changes can reach the members, and when databases are defragmented.
+// src/crd/helpers/windows.ts reads the windows.
 import { Type } from '@sinclair/typebox';
 import { cronScheduleSchema, isCronCEL, isTimeZoneCEL, timeZoneSchema } from './cron.ts';
 import { isDurationCEL } from './duration.ts';
@@ -16,8 +17,9 @@ const windowSchema = object('A time in which changes can reach the members.', {
 const maxWindows = 16;
 
 /**
- * Builds a CEL rule that validates one field of each maintenance window. An already stored value passes, also while other windows change.
- * The rule is on the list, because its items have no `oldSelf`. It loops over indexes: Kubernetes cannot estimate the cost of a loop over the stored list.
+ * Builds a CEL rule that validates one field of each maintenance window. An already stored value passes, also while
+ * other windows change. The rule is on the list, because its items have no `oldSelf`. It loops over indexes: Kubernetes
+ * cannot estimate the cost of a loop over the stored list.
  */
 function eachWindowRule(field: string, isRight: (value: string) => string, message: string): CELRule {
   const places = `[${Array.from({ length: maxWindows }, (_, i) => i).join(', ')}]`;
@@ -60,7 +62,10 @@ const defragmentSchema = object('When the operator gives unused space of databas
   ),
 });
 
-/** The schema of an EtcdCluster's `spec.maintenance`: the time windows in which the operator can restart members for a change. */
+/**
+ * The schema of an EtcdCluster's `spec.maintenance`: the time windows in which the operator can restart members for a
+ * change.
+ */
 export const maintenanceSchema = object('When the operator can restart members for a change.', {
   windows: Type.Optional(
     list(

@@ -25,7 +25,9 @@ const cronForm =
 const zoneForm =
   'timeZone must be an exact name of the IANA time zone database, such as Europe/Berlin or Asia/Shanghai, and not Local, CEST or UTC+2. Leave timeZone out for UTC';
 
-/** The phrase of validation messages that describes a valid resource quantity. It is also part of a regular expression. */
+/**
+ * The phrase of validation messages that describes a valid resource quantity. It is also part of a regular expression.
+ */
 export const amountForm = 'a quantity such as 500m or 2 for cpu, and 512Mi or 1Gi for memory, without B or a space';
 
 /** The validation messages of the CRDs: why a spec is refused, and what to do. */
@@ -268,7 +270,10 @@ export const noResource =
 export const noQuantity =
   'resources.requests and resources.limits must be quantities that are not negative, such as 500m, 0.5 or 1Gi';
 
-/** The validation message for a resource limit below its request. The CRD cannot compare amounts that are text or numbers. */
+/**
+ * The validation message for a resource limit below its request. The CRD cannot compare amounts that are text or
+ * numbers.
+ */
 export const limitBelowRequest =
   'resources.limits must not be below resources.requests. Requests that you did not set are 100m CPU and 256Mi memory. Raise the limit, or set a lower request';
 

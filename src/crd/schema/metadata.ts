@@ -1,4 +1,5 @@
-// The schema of labels and annotations that users add to our objects. Names that control the operator or Kubernetes are refused.
+// The schema of labels and annotations that users add to our objects. Names that control the operator or Kubernetes are
+// refused.
 import type { TUnsafe } from '@sinclair/typebox';
 import { patterns, reservedLabels, reservedPrefix } from './patterns.ts';
 import { strings, unlessStored } from './schema.ts';

@@ -1,4 +1,5 @@
-// The schema of `spec.networkPolicy`. Its lists hold the peers of a NetworkPolicy, and refuse most of what Kubernetes would refuse there.
+// The schema of `spec.networkPolicy`. Its lists hold the peers of a NetworkPolicy, and refuse most of what Kubernetes
+// would refuse there.
 import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';

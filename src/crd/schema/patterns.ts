@@ -48,7 +48,10 @@ const supportedMinorsPattern = Object.keys(minors)
   .map((minor) => minor.replace('.', '[.]'))
   .join('|');
 
-/** Regular expression for an etcd version X.Y.Z with a minor that the operator runs. It allows the leading v of etcd's tags and releases. */
+/**
+ * Regular expression for an etcd version X.Y.Z with a minor that the operator runs. It allows the leading v of etcd's
+ * tags and releases.
+ */
 export const versionPattern = `^v?(${supportedMinorsPattern})[.](0|[1-9][0-9]{0,4})$`;
 export const maxClusterNameLength = 50;
 export const maxOperationNameLength = 63;
@@ -56,7 +59,10 @@ export const maxOperationNameLength = 63;
 export const maxScheduleNameLength = 42;
 export const allowedClusterSizes = [0, 1, 3, 5, 7, 9] as const;
 
-/** Whether the text is a DNS subdomain, as Kubernetes demands for the names of most kinds. kubectl reads no such name as an option. */
+/**
+ * Whether the text is a DNS subdomain, as Kubernetes demands for the names of most kinds. kubectl reads no such name as
+ * an option.
+ */
 export const isObjectName = (name: string): boolean => name.length <= 253 && new RegExp(patterns.secretName).test(name);
 /** Whether the text is a valid name for a Kubernetes Secret. */
 export const isSecretName = isObjectName;
@@ -69,8 +75,8 @@ export const reservedPrefix = 'etcdoperator.dev/';
 export const reservedLabels = ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'] as const;
 
 /**
- * Labels that are reserved on objects without an owner, such as PVCs and scheduled EtcdSnapshots. Argo CD deletes objects that have its label, have no owner,
- * and are not in Git.
+ * Labels that are reserved on objects without an owner, such as PVCs and scheduled EtcdSnapshots. Argo CD deletes
+ * objects that have its label, have no owner, and are not in Git.
  */
 export const instanceLabels = ['app.kubernetes.io/instance', 'argocd.argoproj.io/instance'] as const;
 
@@ -88,7 +94,9 @@ export const isReservedAnnotation = (name: string): boolean => name.startsWith(r
 export const isReservedLabel = (name: string): boolean =>
   isReservedAnnotation(name) || reservedLabels.some((reserved) => reserved === name);
 
-/** Whether users cannot set this label on a PVC: the operator reserves it, or another tool would delete the PVC for it. */
+/**
+ * Whether users cannot set this label on a PVC: the operator reserves it, or another tool would delete the PVC for it.
+ */
 export const isReservedLabelOnClaims = (name: string): boolean =>
   isReservedLabel(name) || instanceLabels.some((reserved) => reserved === name);
 
@@ -96,7 +104,10 @@ export const isReservedLabelOnClaims = (name: string): boolean =>
 export const isReservedClaimAnnotation = (name: string): boolean =>
   isReservedAnnotation(name) || reservedClaimAnnotationPrefixes.some((prefix) => name.startsWith(prefix));
 
-/** The TLS cipher suite that a spec's list must include. HTTP/2 needs one of two ciphers, and this one fits the certificates that the operator issues. */
+/**
+ * The TLS cipher suite that a spec's list must include. HTTP/2 needs one of two ciphers, and this one fits the
+ * certificates that the operator issues.
+ */
 export const requiredCipherSuite = 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256';
 
 /** The most entries of `service.advertiseURLs`. */

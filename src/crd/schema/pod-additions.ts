@@ -6,7 +6,10 @@ import { mountPathPattern, reservedPathPattern, reservedVariablePattern } from '
 import { messages } from './messages.ts';
 import { flag, list, object, opaque, quantity, choice, text, type CELRule } from './schema.ts';
 
-/** Builds the schema of a container's environment variable. `valueMessage`: the validation message for one with both `value` and `valueFrom`. */
+/**
+ * Builds the schema of a container's environment variable. `valueMessage`: the validation message for one with both
+ * `value` and `valueFrom`.
+ */
 export const envVarSchema = (nameRule: CELRule, valueMessage: string) =>
   object(
     'A variable, as in a container.',

@@ -2,7 +2,10 @@
 import { Type, type Static } from '@sinclair/typebox';
 import { integer, object, openEnum, time } from './schema.ts';
 
-/** Builds the schema of an amount of work in a progress status. It is an int64, because a number of bytes can exceed 32 bits. */
+/**
+ * Builds the schema of an amount of work in a progress status. It is an int64, because a number of bytes can exceed 32
+ * bits.
+ */
 const workAmountField = (description: string) => Type.Unsafe<number>({ ...integer(description), format: 'int64' });
 
 /** The schema of the progress of a long step in a status: amount done, total, unit and estimated time left. */

@@ -28,7 +28,9 @@ const memberNamesField = (description: string) => list(description, text('Name o
 const int64Field = (description: string) =>
   Type.Optional(Type.Unsafe<number>({ type: 'integer', format: 'int64', description }));
 
-/** The schema of the status field with the highest raft index that the operator has seen. Restored data starts above it. */
+/**
+ * The schema of the status field with the highest raft index that the operator has seen. Restored data starts above it.
+ */
 export const highestRaftIndexSchema = int64Field(
   'The highest raft index that the operator has seen, rounded down to millions. Restored data starts above it, also if a clock is wrong.',
 );

@@ -43,7 +43,9 @@ const locationSchema = object(
   },
 );
 
-/** The schema of a restore's `acceptLoss`: stop before the first backup object that the store lacks, instead of failing. */
+/**
+ * The schema of a restore's `acceptLoss`: stop before the first backup object that the store lacks, instead of failing.
+ */
 const acceptLossField = Type.Optional(
   flag(
     'For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false.',
@@ -57,7 +59,10 @@ const decryptionSecretField = Type.Optional(
   ),
 );
 
-/** The fields of the recovery target. None has a default: that would change stored objects, and the Pod of a restore that is under way. */
+/**
+ * The fields of the recovery target. None has a default: that would change stored objects, and the Pod of a restore
+ * that is under way.
+ */
 const recoveryTargetFields = {
   target: Type.Optional(
     choice(
@@ -93,13 +98,19 @@ const recoveryTargetRules = [
   { rule: `!has(self.acceptLoss) || !self.acceptLoss || ${isTargetCEL('Newest')}`, message: messages.restoreLoss },
 ].map(unlessStored);
 
-/** Forbids `revisionJump` in a point-in-time restore in place: clients of the cluster have seen later revisions than the target has. */
+/**
+ * Forbids `revisionJump` in a point-in-time restore in place: clients of the cluster have seen later revisions than the
+ * target has.
+ */
 const defaultJumpOnlyRule = unlessStored({
   rule: "!has(self.revisionJump) || !has(self.target) || self.target == 'Snapshot'",
   message: messages.restoreJump,
 });
 
-/** Builds the CRD schema of a restore's settings, such as the source of its data, with a given description and further CEL rules. */
+/**
+ * Builds the CRD schema of a restore's settings, such as the source of its data, with a given description and further
+ * CEL rules.
+ */
 const buildRestoreSchema = (description: string, ...rules: readonly (typeof defaultJumpOnlyRule)[]) =>
   object(
     description,

@@ -13,8 +13,9 @@ export interface CELRule {
 }
 
 /**
- * Ratchets a rule that is stricter than an earlier CRD: a stored value passes until it changes. Before 1.33, Kubernetes checks the rules of the spec at each
- * write of the status, and an operator that cannot write the status repairs nothing. Items of a list without keys have no stored value.
+ * Ratchets a rule that is stricter than an earlier CRD: a stored value passes until it changes. Before 1.33, Kubernetes
+ * checks the rules of the spec at each write of the status, and an operator that cannot write the status repairs
+ * nothing. Items of a list without keys have no stored value.
  */
 export function unlessStored({ rule, ...rest }: CELRule): CELRule {
   return { rule: `(oldSelf.hasValue() && oldSelf.value() == self) || (${rule})`, ...rest, optionalOldSelf: true };
@@ -33,7 +34,10 @@ export interface FieldOptions {
   readonly format?: string;
 }
 
-/** Builds the CRD schema of an object with named fields. A field with a default always has a value when we read it, but users can leave it out. */
+/**
+ * Builds the CRD schema of an object with named fields. A field with a default always has a value when we read it, but
+ * users can leave it out.
+ */
 export function object<P extends TProperties>(
   description: string,
   properties: P,
@@ -56,7 +60,10 @@ export function choice<const V extends string>(
   return Type.Unsafe<V>({ type: 'string', enum: [...values], ...toSchemaKeywords(description, options) });
 }
 
-/** Builds the CRD schema of an enum in a status that accepts any string: an older CRD must accept the status of a newer operator. */
+/**
+ * Builds the CRD schema of an enum in a status that accepts any string: an older CRD must accept the status of a newer
+ * operator.
+ */
 export function openEnum<V extends string>(description: string): TUnsafe<V> {
   return Type.Unsafe<V>({ type: 'string', maxLength: 253, description });
 }
@@ -98,10 +105,12 @@ export function quantity(description: string, options: FieldOptions = {}): TUnsa
 
 /**
  * Builds the CRD schema of a map from resource name to quantity, as in a container.
- * Users can also write numbers such as 0.5, and CRDs have no type for that. So validate.ts refuses values that are neither text nor number.
+ * Users can also write numbers such as 0.5, and CRDs have no type for that. So validate.ts refuses values that are
+ * neither text nor number.
  */
 export function quantities(description: string): TUnsafe<Record<string, string>> {
-  // No rule can match such a value, and the API server answers with the pattern. So the pattern begins with words that match nothing.
+  // No rule can match such a value, and the API server answers with the pattern. So the pattern begins with words that
+  // match nothing.
   const pattern = `(${amountForm}){0}${patterns.amount}`;
   const values = { 'x-kubernetes-preserve-unknown-fields': true, pattern, minimum: 0 };
   return Type.Unsafe<Record<string, string>>({
@@ -124,7 +133,9 @@ function memoryPairCEL(field: string): string {
   return `[${memory(`dyn(self).${field}`)}, oldSelf.hasValue() && ${memory(`dyn(oldSelf.value()).${field}`)}]`;
 }
 
-/** CEL: the memory is no common amount with a missing or wrong unit, such as 512 or 512m, unless it was already stored. */
+/**
+ * CEL: the memory is no common amount with a missing or wrong unit, such as 512 or 512m, unless it was already stored.
+ */
 const hasNoNewUnitMistakeCEL = commonMemoryAmounts
   .flatMap((n) => [`${n}`, `'${n}'`, `'${n}m'`])
   .map((slip) => `(m[0] != ${slip} || m[1] == ${slip})`)
@@ -132,7 +143,8 @@ const hasNoNewUnitMistakeCEL = commonMemoryAmounts
 
 /**
  * The CEL rule that refuses a memory request or limit with a wrong or missing unit, such as 512m or 512 for 512Mi.
- * CEL can compare an untyped value only with a constant, not even with its stored value. So the rule knows the usual numbers, and validate.ts finds all others.
+ * CEL can compare an untyped value only with a constant, not even with its stored value. So the rule knows the usual
+ * numbers, and validate.ts finds all others.
  */
 export const memoryUnitRule: CELRule = unlessStored({
   rule: `[${memoryPairCEL('requests')}, ${memoryPairCEL('limits')}].all(m, ${hasNoNewUnitMistakeCEL})`,
@@ -160,7 +172,10 @@ export function list<S extends TSchema>(
   });
 }
 
-/** Builds the CRD schema of a Kubernetes type that is copied unchanged. The API server checks it when the operator creates the Pod. */
+/**
+ * Builds the CRD schema of a Kubernetes type that is copied unchanged. The API server checks it when the operator
+ * creates the Pod.
+ */
 export function opaque<T>(description: string): TUnsafe<T> {
   return Type.Unsafe<T>({ type: 'object', 'x-kubernetes-preserve-unknown-fields': true, description });
 }

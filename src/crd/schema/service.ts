@@ -1,4 +1,5 @@
-// The schema of `spec.service`: the Service for clients. Combinations that Kubernetes would refuse are refused here, with a better message.
+// The schema of `spec.service`: the Service for clients. Combinations that Kubernetes would refuse are refused here,
+// with a better message.
 import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { annotationsSchema, labelsSchema } from './metadata.ts';

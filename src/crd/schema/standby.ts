@@ -108,10 +108,16 @@ export const standbyTransitionRules: readonly CELRule[] = [
   },
 ];
 
-/** CEL: the stored phase of the standby is Copying or Following, so it can start over with other members and another cluster ID. */
+/**
+ * CEL: the stored phase of the standby is Copying or Following, so it can start over with other members and another
+ * cluster ID.
+ */
 export const canReseedStandbyCEL = hasPhaseCEL('oldSelf', 'Copying', 'Following');
 
-/** The CEL rule that `status.standby.phase` never goes back from TakingOver or TakenOver: the standby has possibly accepted a write by then. */
+/**
+ * The CEL rule that `status.standby.phase` never goes back from TakingOver or TakenOver: the standby has possibly
+ * accepted a write by then.
+ */
 export const standbyPhaseForwardRule: CELRule = {
   rule: `!has(oldSelf.standby) || (oldSelf.standby.phase == 'TakenOver' ? !has(self.standby) || self.standby.phase == 'TakenOver' : oldSelf.standby.phase != 'TakingOver' || (${hasPhaseCEL('self', 'TakingOver', 'TakenOver')}))`,
   message: messages.standbyForward,

@@ -1,4 +1,5 @@
-// The schema of `status`. Words such as reasons and phases are not enumerated, so that an older CRD never refuses a newer report.
+// The schema of `status`. Words such as reasons and phases are not enumerated, so that an older CRD never refuses a
+// newer report.
 import { Type, type Static } from '@sinclair/typebox';
 import { bootstrapStatusSchema, restoreStatusSchema } from './bootstrap-status.ts';
 import { checkNoteSchema } from './check.ts';
@@ -17,8 +18,8 @@ import { canReseedStandbyCEL, standbyPhaseForwardRule, standbyStatusSchema } fro
 import { switchStatusSchema } from './switch.ts';
 
 /**
- * A member's role in the status: voter, learner, joining (prepared, but etcd does not know it yet) or removed (it has left
- * etcd, and its Pod or PVC still exists).
+ * A member's role in the status: voter, learner, joining (prepared, but etcd does not know it yet) or removed (it has
+ * left etcd, and its Pod or PVC still exists).
  */
 export type MemberRole = 'voter' | 'learner' | 'joining' | 'removed';
 /** Whether the operator acts, waits, needs a person, or has nothing to do. */
@@ -172,7 +173,9 @@ const tenantsStatusSchema = object(
   },
 );
 
-/** The schema of the status record of the write that the operator makes now, which a restarted operator finishes first. */
+/**
+ * The schema of the status record of the write that the operator makes now, which a restarted operator finishes first.
+ */
 const stepStatusSchema = object(
   'The write that the operator makes now. After a restart of the operator it is finished first.',
   {
@@ -205,7 +208,10 @@ export const observedGeneration = Type.Unsafe<number>({
   description: 'The generation of the spec that this status is about. -1: the operator has not seen the object yet.',
 });
 
-/** CEL: this status update changes `status.recoveries`. A restore or quorum recovery is recorded there in the same update that begins it. */
+/**
+ * CEL: this status update changes `status.recoveries`. A restore or quorum recovery is recorded there in the same
+ * update that begins it.
+ */
 const beginsRecoveryCEL = 'has(self.recoveries) && (!has(oldSelf.recoveries) || self.recoveries != oldSelf.recoveries)';
 
 /** The CEL rules that keep the cluster ID and bootstrap status from changing, and a standby's phase from going back. */

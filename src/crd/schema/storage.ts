@@ -38,7 +38,10 @@ const sizeBefore = `string(${oldStorageCEL}.size)`;
 /** CEL: the new `storage.size` is at least this size. */
 const sizeAtLeastCEL = (size: string): string => `quantity(${sizeNow}).compareTo(quantity(${size})) >= 0`;
 
-/** CEL: the new `storage.size` is at least `status.volumeSize`, the actual size. So an increase that the volumes never got can be reverted. */
+/**
+ * CEL: the new `storage.size` is at least `status.volumeSize`, the actual size. So an increase that the volumes never
+ * got can be reverted.
+ */
 const fitsVolumesCEL = `(has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) && ${sizeAtLeastCEL('oldSelf.status.volumeSize')})`;
 
 /** Rules for changes of size, class and medium. They are on the whole object, because they need the status. */
@@ -70,7 +73,10 @@ const storageRules: readonly CELRule[] = [
   },
 ];
 
-/** The schema of the setting for whether the operator deletes a member's PVC when the member leaves or the cluster is deleted. */
+/**
+ * The schema of the setting for whether the operator deletes a member's PVC when the member leaves or the cluster is
+ * deleted.
+ */
 const claimRetentionSchema = object(
   'Whether the operator deletes the PVC of a member, and its data, when the member leaves.',
   {

@@ -11,7 +11,10 @@ export const secretKeyRefSchema = (description: string, key: string) =>
     key: text(`The key in the Secret. Default: ${key}.`, { default: key }),
   });
 
-/** The schema of who issues the members' server certificate for clients: the operator, cert-manager, or the user in a Secret. */
+/**
+ * The schema of who issues the members' server certificate for clients: the operator, cert-manager, or the user in a
+ * Secret.
+ */
 const issuerSchema = object(
   'Who issues the certificate of the members for clients. Certificates between members always come from the operator.',
   {

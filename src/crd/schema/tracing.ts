@@ -4,7 +4,9 @@ import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
 import { integer, object, text, type CELRule } from './schema.ts';
 
-/** Regular expression for the host of a tracing endpoint: a DNS name, an IPv4 address, or an IPv6 address in brackets. */
+/**
+ * Regular expression for the host of a tracing endpoint: a DNS name, an IPv4 address, or an IPv6 address in brackets.
+ */
 const hostPattern = '([A-Za-z0-9]([-A-Za-z0-9_.]*)|[[][0-9A-Fa-f:.]+[]])';
 /** Regular expression for a port number from 1 to 65535. */
 const portPattern = '([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])';

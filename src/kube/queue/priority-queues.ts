@@ -1,5 +1,6 @@
-// Decides which of the due keys gets a worker next. Each priority has its own queue and its own workers, so none starves.
-// All reconciles share one core. So while an urgent one works, the other queues use a fraction of their workers.
+// Decides which of the due keys gets a worker next. Each priority has its own queue and its own workers, so none
+// starves. All reconciles share one core. So while an urgent one works, the other queues use a fraction of their
+// workers.
 // Why not one queue: docs/decisions/0041-overload.md
 // Within a queue, the namespaces are served round robin, so thousands of keys in one do not delay another.
 import { namespaceOfKey } from '../../values/object-key.ts';
@@ -78,7 +79,10 @@ export class PriorityQueues {
     this.#queues[priority].add(key);
   }
 
-  /** Takes the next key that finds a worker, which it occupies from now on. A reconcile that `waitsAlone` gains nothing if others make room. */
+  /**
+   * Takes the next key that finds a worker, which it occupies from now on. A reconcile that `waitsAlone` gains nothing
+   * if others make room.
+   */
   take(workersOf: (priority: Priority) => number, waitsAlone: (key: string) => boolean): string | undefined {
     const isUrgent = [...this.#queues.urgent.working].some((key) => !waitsAlone(key));
     for (const priority of priorities) {
@@ -122,8 +126,9 @@ export class PriorityQueues {
 }
 
 /**
- * Takes the next key to reconcile from one priority's queue, if a worker is free. `part`: the fraction of the workers that can be used.
- * While one namespace has all workers, the others get one more: its reconciles can be slow on purpose.
+ * Takes the next key to reconcile from one priority's queue, if a worker is free. `part`: the fraction of the workers
+ * that can be used. While one namespace has all workers, the others get one more: its reconciles can be slow on
+ * purpose.
  */
 function takeNextKey(queue: FairQueue, workers: number, part: number): string | undefined {
   const { working, background } = queue;

@@ -1,5 +1,5 @@
-// The work queue decides which key is reconciled now. Each key has one reconcile at a time. A key that is enqueued during its reconcile gets one more. The
-// queue has only keys, and knows nothing about Kubernetes.
+// The work queue decides which key is reconciled now. Each key has one reconcile at a time. A key that is enqueued
+// during its reconcile gets one more. The queue has only keys, and knows nothing about Kubernetes.
 import { backOffMs, type BackOff } from '../../values/backoff.ts';
 import type { Clock } from '../clock.ts';
 import { PriorityQueues, type Priority } from './priority-queues.ts';
@@ -23,7 +23,10 @@ export interface QueueOptions {
   readonly workers?: (priority: Priority) => number;
   /** Asked whenever the key is due, or enqueued again. Default: usual. */
   readonly priorityOf?: (key: string) => Priority;
-  /** Whether the running reconcile waits for something that other keys do not need. If that lasts, another key gets its worker. */
+  /**
+   * Whether the running reconcile waits for something that other keys do not need. If that lasts, another key gets its
+   * worker.
+   */
   readonly waitsAlone?: (key: string) => boolean;
   /** After this error, no reconcile of the key starts for so many milliseconds. */
   readonly retryAfterMs?: (error: unknown) => number;

@@ -25,7 +25,10 @@ export interface HeldLeaseOptions {
 /** The annotations in a merge patch of a Lease. A null removes the annotation. */
 type Annotations = Readonly<Record<string, string | null>>;
 
-/** The Lease annotation with the text that the last holder leaves for the next one, prefixed with the time of its last renewal. */
+/**
+ * The Lease annotation with the text that the last holder leaves for the next one, prefixed with the time of its last
+ * renewal.
+ */
 const noteAnnotation = 'etcdoperator.dev/note';
 
 /** The Lease annotation that each `change` gives a new value. So an earlier one that arrives later fails. */
@@ -57,8 +60,8 @@ export class HeldLease {
   }
 
   /**
-   * Takes a free Lease, or renews our own. Resolves to the time when the renewal was sent, or to undefined if another holds the Lease.
-   * `askedMs`: others wait this long, if that is longer than usual.
+   * Takes a free Lease, or renews our own. Resolves to the time when the renewal was sent, or to undefined if another
+   * holds the Lease. `askedMs`: others wait this long, if that is longer than usual.
    */
   async renew(askedMs?: number): Promise<number | undefined> {
     const renewedAt = this.holder() === this.#options.identity ? await this.#renewAsSeen(askedMs) : undefined;
@@ -73,7 +76,9 @@ export class HeldLease {
     return lease && this.#remember(lease);
   }
 
-  /** Renews the Lease for whoever holds it, whatever others have written since. Undefined if the Lease does not exist. */
+  /**
+   * Renews the Lease for whoever holds it, whatever others have written since. Undefined if the Lease does not exist.
+   */
   touch(annotations: Annotations): Promise<Lease | undefined> {
     return orAbsent(this.#patch({ metadata: { annotations }, spec: { renewTime: this.#microTime() } }));
   }
@@ -148,7 +153,10 @@ export class HeldLease {
     return sentAt;
   }
 
-  /** The previous holder's note, if it is recent. Each renewal voids an earlier note, also a renewal by an older version of the operator. */
+  /**
+   * The previous holder's note, if it is recent. Each renewal voids an earlier note, also a renewal by an older version
+   * of the operator.
+   */
   #handoverNoteOf(lease: Lease | undefined, taken: Lease): string | undefined {
     if (lease === undefined) return undefined;
     const isRecent = Math.abs(storedAt(taken) - storedAt(lease)) <= this.#options.durationMs;
@@ -180,7 +188,10 @@ export class HeldLease {
 /** The `spec.renewTime` of a Lease. Empty if it has none. */
 const renewTimeOf = ({ spec }: Lease): string => spec?.renewTime ?? '';
 
-/** When a Lease's spec last changed, from `managedFields`, so by the API server's clock: holders have other clocks. NaN if that is not recorded. */
+/**
+ * When a Lease's spec last changed, from `managedFields`, so by the API server's clock: holders have other clocks. NaN
+ * if that is not recorded.
+ */
 function storedAt({ metadata }: Lease): number {
   const changes = metadata?.managedFields?.filter(({ fieldsV1 }) => Object(fieldsV1)['f:spec'] !== undefined) ?? [];
   return Math.max(...changes.map(({ time }) => Date.parse(time ?? '')));
@@ -193,7 +204,10 @@ export const isWriteConflict = (error: unknown): boolean =>
 /** The error codes which say that a Lease has changed or was deleted since it was read. */
 const staleLeaseCodes = new Set(['Conflict', 'NotFound']);
 
-/** Builds a patch of a Lease with its UID and resourceVersion, so that it fails if another client has written since it was read. */
+/**
+ * Builds a patch of a Lease with its UID and resourceVersion, so that it fails if another client has written since it
+ * was read.
+ */
 function conditionalPatch(
   { metadata = {} }: Lease,
   spec: NonNullable<Lease['spec']>,

@@ -1,9 +1,9 @@
-// Shards the namespaces among replicas. All replicas use one Lease: each writes its heartbeat there, and follows the shard table.
-// The table changes only as it was read. A replica gives a shard away when its reconciles there have ended. It takes
-// one only from a replica whose heartbeat has not changed for 13 s, and that replica ends its writes 12 s after it has
-// sent the heartbeat.
-// A Lease does not stop a replica that was frozen in the middle of a write. So important writes have a resourceVersion or UID.
-// Older operators, and why like this: docs/decisions/0040-sharding.md
+// Shards the namespaces among replicas. All replicas use one Lease: each writes its heartbeat there, and follows the
+// shard table. The table changes only as it was read. A replica gives a shard away when its reconciles there have
+// ended. It takes one only from a replica whose heartbeat has not changed for 13 s, and that replica ends its writes
+// 12 s after it has sent the heartbeat.
+// A Lease does not stop a replica that was frozen in the middle of a write. So important writes have a resourceVersion
+// or UID. Older operators, and why like this: docs/decisions/0040-sharding.md
 import { KubeError } from '../../errors.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
 import { sleepOnClock, type Clock } from '../clock.ts';
@@ -60,7 +60,9 @@ export interface ShardMembership {
   stop(): Promise<void>;
 }
 
-/** The duration of the sharding Lease. An older operator waits this long after the last change of the Lease that it saw. */
+/**
+ * The duration of the sharding Lease. An older operator waits this long after the last change of the Lease that it saw.
+ */
 const leaseDurationMs = 15_000;
 
 /** Time between two polls of the Lease. Every second poll writes a heartbeat. */
@@ -72,7 +74,10 @@ const fastPollMs = 200;
 /** After a replica has handed clusters over, it pauses this long for each of them, up to a whole batch. */
 const handoverPauseMsPerCluster = 200;
 
-/** The time without an answer after which a replica ignores the missed heartbeats of others: the API server was possibly down for all. */
+/**
+ * The time without an answer after which a replica ignores the missed heartbeats of others: the API server was possibly
+ * down for all.
+ */
 const disconnectedAfterMs = 8_000;
 
 /** Starts this replica's loop of heartbeats and shard moves. */
@@ -166,7 +171,10 @@ class ShardCoordinator {
     this.#answeredAt = now;
   }
 
-  /** Reads the Lease, or takes a free one and creates the table. No heartbeat is written while an older operator holds it: nobody would notice its end. */
+  /**
+   * Reads the Lease, or takes a free one and creates the table. No heartbeat is written while an older operator holds
+   * it: nobody would notice its end.
+   */
   async #join(): Promise<Lease | undefined> {
     const { identity, namespace } = this.#options;
     const isTaken = (await this.#lease.renew().catch(withNamespaceAdvice(namespace))) !== undefined;
@@ -258,13 +266,19 @@ class ShardCoordinator {
   }
 }
 
-/** The time until the next poll of the sharding Lease: shorter while shards move, or a replica is about to count as gone. */
+/**
+ * The time until the next poll of the sharding Lease: shorter while shards move, or a replica is about to count as
+ * gone.
+ */
 function nextPollMs(replicas: readonly Replica[], isDone: boolean): number {
   const isSoonGone = replicas.some(({ silentMs }) => silentMs > replicaGoneAfterMs - 2 * pollMs);
   return isDone && !isSoonGone ? pollMs : fastPollMs;
 }
 
-/** Returns an error handler that rethrows a NotFound with the advice to create the Lease's namespace, or to set --lease-namespace. */
+/**
+ * Returns an error handler that rethrows a NotFound with the advice to create the Lease's namespace, or to set
+ * --lease-namespace.
+ */
 function withNamespaceAdvice(namespace: string) {
   return (error: unknown): never => {
     if (!(error instanceof KubeError && error.code === 'NotFound')) throw error;

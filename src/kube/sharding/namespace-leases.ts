@@ -1,13 +1,18 @@
-// Which installation of the operator works in a namespace: the one that holds the Lease there. Two installations can watch the same namespace,
-// but only one of them works. All replicas of an installation are the same holder, and each one asks for the namespaces of its shards.
-// Danger avoided: whoever has `edit` in a namespace can write its Leases. So no Lease stops the work in another namespace.
+// Which installation of the operator works in a namespace: the one that holds the Lease there. Two installations can
+// watch the same namespace, but only one of them works. All replicas of an installation are the same holder, and each
+// one asks for the namespaces of its shards.
+// Danger avoided: whoever has `edit` in a namespace can write its Leases. So no Lease stops the work in another
+// namespace.
 import { isTerminatingNamespaceError, KubeError } from '../../errors.ts';
 import { sleepOnClock, type Clock } from '../clock.ts';
 import { HeldLease, isWriteConflict } from './held-lease.ts';
 import type { Kube } from '../kube.ts';
 import type { Shards } from './owned-shards.ts';
 
-/** The options for the per-namespace Leases that keep two installations of the operator from working in the same namespace. */
+/**
+ * The options for the per-namespace Leases that keep two installations of the operator from working in the same
+ * namespace.
+ */
 export interface NamespaceLeasesOptions {
   readonly kube: Kube;
   readonly clock: Clock;
@@ -26,30 +31,40 @@ export interface NamespaceLeasesOptions {
 export const namespaceLeaseName = 'etcdclusters.etcdoperator.dev';
 
 /**
- * The Lease of installations that watch all namespaces: its holder has the first choice of each free namespace. Earlier releases do no work without this Lease,
- * so holding it also keeps them idle.
+ * The Lease of installations that watch all namespaces: its holder has the first choice of each free namespace. Earlier
+ * releases do no work without this Lease, so holding it also keeps them idle.
  */
 export const allNamespacesLease = { namespace: 'default', name: 'all-namespaces.etcdoperator.dev' };
 
 /** What messages call the scope of `allNamespacesLease`. */
 const allNamespacesLabel = 'all namespaces';
 
-/** The default Lease duration. Long, because the namespaces must not change hands while the replicas of an installation restart. */
+/**
+ * The default Lease duration. Long, because the namespaces must not change hands while the replicas of an installation
+ * restart.
+ */
 const durationMs = 60_000;
 /** The longest Lease duration: what a replica with 18,000 namespaces asks for. */
 const maxDurationMs = 7_200_000;
 /** The default time between two renewals of a namespace's Lease. */
 const renewMs = 30_000;
-/** The share of the renewal interval for each namespace Lease: a replica with many namespaces renews five a second, and asks for longer Leases. */
+/**
+ * The share of the renewal interval for each namespace Lease: a replica with many namespaces renews five a second, and
+ * asks for longer Leases.
+ */
 const renewMsPerLease = 200;
-/** The safety margin between our last write in a namespace and the time when another installation can take its Lease. */
+/**
+ * The safety margin between our last write in a namespace and the time when another installation can take its Lease.
+ */
 const marginMs = 1_000;
 /** How long the holder of `allNamespacesLease` has to take a free namespace. */
 const firstChoiceMs = 10_000;
 /** How long another installation has to finish the deletion of a namespace, in which no Lease can exist. */
 const deletionGraceMs = 300_000;
 
-/** This installation's state for one namespace's Lease: until when it is safe, when it is due, and why it is not held. */
+/**
+ * This installation's state for one namespace's Lease: until when it is safe, when it is due, and why it is not held.
+ */
 interface LeaseState {
   readonly lease: HeldLease;
   readonly description: string;
@@ -80,7 +95,10 @@ export class NamespaceLeases {
     });
   }
 
-  /** Whether this installation works in the namespace. Takes or renews the Lease where necessary. Throws if the Lease cannot be read or written. */
+  /**
+   * Whether this installation works in the namespace. Takes or renews the Lease where necessary. Throws if the Lease
+   * cannot be read or written.
+   */
   async holds(namespace: string): Promise<boolean> {
     // A quota in `default` can refuse this Lease, and the one of the namespace is enough.
     if (this.#options.namespaces.length === 0) await this.#renewIfDue(this.#allNamespaces).catch(() => undefined);
@@ -104,7 +122,10 @@ export class NamespaceLeases {
     }
   }
 
-  /** For the readiness probe: why this installation works nowhere. The Leases of one namespace never decide this for others. */
+  /**
+   * For the readiness probe: why this installation works nowhere. The Leases of one namespace never decide this for
+   * others.
+   */
   unreadyReason(): string | undefined {
     const { namespaces } = this.#options;
     if (namespaces.length === 0) return this.#isRedundant() ? this.#allNamespaces.lastError : undefined;
@@ -112,7 +133,10 @@ export class NamespaceLeases {
     return problems.includes(undefined) ? undefined : problems[0];
   }
 
-  /** Another installation for all namespaces has proved that it exists, by a Lease outside of `default`, and has left none to this replica. */
+  /**
+   * Another installation for all namespaces has proved that it exists, by a Lease outside of `default`, and has left
+   * none to this replica.
+   */
   #isRedundant(): boolean {
     const rival = this.#rival();
     const places = [...this.#leases];
@@ -131,7 +155,10 @@ export class NamespaceLeases {
     return holder === '' || holder === this.#options.installation ? undefined : holder;
   }
 
-  /** The configured Leases that this replica renews. Several replicas can renew the one for all namespaces. One without shards needs none. */
+  /**
+   * The configured Leases that this replica renews. Several replicas can renew the one for all namespaces. One without
+   * shards needs none.
+   */
   #ownLeases(): readonly LeaseState[] {
     const { namespaces, shards } = this.#options;
     if (namespaces.length === 0) return shards.size() > 0 ? [this.#allNamespaces] : [];
@@ -212,7 +239,10 @@ export class NamespaceLeases {
     return Math.min((maxDurationMs * renewMs) / durationMs, Math.max(renewMs, this.#leases.size * renewMsPerLease));
   }
 
-  /** True while the holder of `allNamespacesLease` has the first choice of this namespace. What this installation holds, it keeps. */
+  /**
+   * True while the holder of `allNamespacesLease` has the first choice of this namespace. What this installation holds,
+   * it keeps.
+   */
   async #yieldsToRival(state: LeaseState, now: number): Promise<boolean> {
     if (state === this.#allNamespaces || this.#rival() === undefined || state.until > now) return false;
     const isFree = ((await state.lease.read())?.spec?.holderIdentity ?? '') === '';
@@ -220,7 +250,10 @@ export class NamespaceLeases {
     return state.freeSince !== undefined && now < state.freeSince + firstChoiceMs;
   }
 
-  /** Decides who works in a terminating namespace: it takes no Lease, and its deletion must not wait for one. Its last holder goes first. */
+  /**
+   * Decides who works in a terminating namespace: it takes no Lease, and its deletion must not wait for one. Its last
+   * holder goes first.
+   */
   #withoutLease(state: LeaseState, now: number, error: unknown): number | undefined {
     const isEnding = error instanceof KubeError && (error.code === 'NotFound' || isTerminatingNamespaceError(error));
     if (!isEnding) throw error;
@@ -230,7 +263,10 @@ export class NamespaceLeases {
   }
 }
 
-/** Retries after a write conflict. Replicas that get shards at the same time also renew the Lease for all namespaces at the same time. */
+/**
+ * Retries after a write conflict. Replicas that get shards at the same time also renew the Lease for all namespaces at
+ * the same time.
+ */
 async function retryOnConflict<T>(renew: () => Promise<T>, tries = 5): Promise<T> {
   try {
     return await renew();

@@ -32,10 +32,15 @@ export const unsharded: Shards = {
   listen: () => undefined,
 };
 
-/** The state of a namespace shard in this replica. `closing`: no reconcile begins, and those that run can still write. `lost`: they cannot. */
+/**
+ * The state of a namespace shard in this replica. `closing`: no reconcile begins, and those that run can still write.
+ * `lost`: they cannot.
+ */
 type ShardState = 'open' | 'closing' | 'lost';
 
-/** The shards of namespaces that this replica owns, until when it can write there, and the reconciles that run in them. */
+/**
+ * The shards of namespaces that this replica owns, until when it can write there, and the reconciles that run in them.
+ */
 export class OwnedShards implements Shards {
   readonly #clock: Clock;
   readonly #states = new Map<number, ShardState>();

@@ -1,4 +1,5 @@
-// Tracks how long each replica has been known, and how old its last heartbeat is. Only the local clock counts, so other clocks can be wrong.
+// Tracks how long each replica has been known, and how old its last heartbeat is. Only the local clock counts, so other
+// clocks can be wrong.
 import type { Replica } from './shard-plan.ts';
 import { noOwner, type ReplicaHeartbeat, type ShardTable } from './shard-table.ts';
 
@@ -14,7 +15,9 @@ interface LastHeartbeat {
 export class ReplicaTracker {
   #lastHeartbeats = new Map<string, LastHeartbeat>();
 
-  /** Records the heartbeats, and returns all known replicas. `now`: after the answer with these heartbeats has arrived. */
+  /**
+   * Records the heartbeats, and returns all known replicas. `now`: after the answer with these heartbeats has arrived.
+   */
   update(heartbeats: readonly ReplicaHeartbeat[], { owners }: ShardTable, now: number): readonly Replica[] {
     const identities = new Set([...heartbeats.map(({ identity }) => identity), ...owners]);
     identities.delete(noOwner);

@@ -1,4 +1,5 @@
-// Decides which replica should own which shard. A replica moves only its own shards, and those of replicas that are gone. Pure.
+// Decides which replica should own which shard. A replica moves only its own shards, and those of replicas that are
+// gone. Pure.
 // Why like this: docs/decisions/0040-sharding.md
 import { allShards, noOwner, shardsOwnedBy, type ReplicaHeartbeat, type ShardTable } from './shard-table.ts';
 
@@ -13,18 +14,25 @@ const suspectAfterMs = 4_500;
 
 /**
  * How long an operator replica counts as new.
- * Until it has been known this long, a replica gets only the shards of one that gives up all. So in a rollout nothing else moves. Longer than
- * `replicaGoneAfterMs`: a process that has just started needs seconds more for its first repairs than one that works already.
+ * Until it has been known this long, a replica gets only the shards of one that gives up all. So in a rollout nothing
+ * else moves. Longer than `replicaGoneAfterMs`: a process that has just started needs seconds more for its first
+ * repairs than one that works already.
  */
 const establishedAfterMs = 15_000;
 
-/** About how many clusters a replica gets at once from a healthy one. Nobody watches a cluster between its move and its first reconcile. */
+/**
+ * About how many clusters a replica gets at once from a healthy one. Nobody watches a cluster between its move and its
+ * first reconcile.
+ */
 export const handoverBatchClusters = 25;
 
 /** The most batches in one handover, however many replicas have room. */
 const maxBatchesAtOnce = 3;
 
-/** The most clusters that one operator replica can handle on one core. With more it is overloaded, and gives the rest away at once. */
+/**
+ * The most clusters that one operator replica can handle on one core. With more it is overloaded, and gives the rest
+ * away at once.
+ */
 const maxClustersPerReplica = 1_000;
 
 /** An operator replica, with times measured by the replica that decides. */
@@ -51,7 +59,9 @@ export interface ShardPlan extends Pick<ShardTable, 'leader' | 'owners'> {
   readonly gone: readonly string[];
 }
 
-/** Assigns shards to operator replicas: reassigns those without a live owner, and gives own ones away to even the load. */
+/**
+ * Assigns shards to operator replicas: reassigns those without a live owner, and gives own ones away to even the load.
+ */
 export function planShards({ me, table, replicas, clustersIn, hasJustGiven }: ShardPlanInput): ShardPlan {
   const isGone = ({ identity, silentMs }: Replica): boolean => identity !== me && silentMs >= replicaGoneAfterMs;
   const gone = replicas.filter(isGone).map(({ identity }) => identity);
@@ -81,7 +91,10 @@ export function planShards({ me, table, replicas, clustersIn, hasJustGiven }: Sh
 const isCatchingUp = ({ identity, state, servedShards = Infinity }: Replica, owners: ShardTable['owners']): boolean =>
   state === 'Working' && servedShards < shardsOwnedBy(owners, identity).length;
 
-/** The replicas that can get shards. If none is able to work, they still keep the shards: then the status of each cluster says what is missing. */
+/**
+ * The replicas that can get shards. If none is able to work, they still keep the shards: then the status of each
+ * cluster says what is missing.
+ */
 function eligibleOwners(present: readonly Replica[]): readonly Replica[] {
   const staying = present.filter(({ state }) => state !== 'Ending');
   const responsive = staying.filter(({ silentMs }) => silentMs < suspectAfterMs);
@@ -89,7 +102,10 @@ function eligibleOwners(present: readonly Replica[]): readonly Replica[] {
   return [working, responsive].find((some) => some.length > 0) ?? staying;
 }
 
-/** The replica that should hold the sharding Lease: another one that holds it, else this one, or a successor if this one is ending. */
+/**
+ * The replica that should hold the sharding Lease: another one that holds it, else this one, or a successor if this one
+ * is ending.
+ */
 function chooseLeader(present: readonly Replica[], leader: string, me: string): string {
   const ends = present.some(({ identity, state }) => identity === me && state === 'Ending');
   const others = present.filter(({ identity }) => identity !== me);
@@ -97,7 +113,10 @@ function chooseLeader(present: readonly Replica[], leader: string, me: string): 
   return ends ? ([...eligibleOwners(others), ...others][0]?.identity ?? me) : me;
 }
 
-/** Evens the load of operator replicas: sums the weights of each one's shards, and reassigns shards in `owners`. Ignores shards of weight zero. */
+/**
+ * Evens the load of operator replicas: sums the weights of each one's shards, and reassigns shards in `owners`. Ignores
+ * shards of weight zero.
+ */
 class ShardBalancer {
   readonly #owners: string[];
   readonly #weight: (shard: number) => number;

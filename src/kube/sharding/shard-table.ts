@@ -1,11 +1,15 @@
-// What the replicas of an installation write into their Lease: a table that says who owns which shard of the namespaces, and a heartbeat of each.
-// Replicas of different versions read this side by side: `shardOf` never changes, and formats only gain fields. Pure.
+// What the replicas of an installation write into their Lease: a table that says who owns which shard of the
+// namespaces, and a heartbeat of each. Replicas of different versions read this side by side: `shardOf` never changes,
+// and formats only gain fields. Pure.
 import { hash } from '../../values/hash.ts';
 import { tryParseJSON } from '../../values/json.ts';
 import { namespaceOfKey } from '../../values/object-key.ts';
 import type { Lease } from '../objects.ts';
 
-/** The fixed number of shards that namespaces are hashed into. So the table has the same size for any number of namespaces. */
+/**
+ * The fixed number of shards that namespaces are hashed into. So the table has the same size for any number of
+ * namespaces.
+ */
 export const shardCount = 240;
 
 /** The numbers of all shards of namespaces. */
@@ -23,7 +27,10 @@ export type HandoverNotes = Readonly<Record<string, unknown>>;
 
 /** The table in the Lease that says which replica owns each shard of namespaces. */
 export interface ShardTable {
-  /** The holder of the Lease. If another one holds it, that is an older operator which works alone, and the table is void. */
+  /**
+   * The holder of the Lease. If another one holds it, that is an older operator which works alone, and the table is
+   * void.
+   */
   readonly leader: string;
   /** By shard: the identity of a replica, or `noOwner`. */
   readonly owners: readonly string[];
@@ -49,13 +56,19 @@ const tableAnnotation = 'etcdoperator.dev/shares';
 /** The prefix of the Lease annotations that hold the heartbeats of operator replicas. */
 const heartbeatAnnotationPrefix = 'replica.etcdoperator.dev/';
 
-/** The length above which the shard table is written without its handover notes. The annotations of an object can have 256 KiB. */
+/**
+ * The length above which the shard table is written without its handover notes. The annotations of an object can have
+ * 256 KiB.
+ */
 const maxTableLength = 200_000;
 
 /** Whether a parsed JSON value is an object or an array. Its fields are not checked. */
 const isRecord = (value: unknown): value is HandoverNotes => typeof value === 'object' && value !== null;
 
-/** Parses a JSON object, such as the notes that a replica leaves for the next owner of its shards. Empty if the text is none. */
+/**
+ * Parses a JSON object, such as the notes that a replica leaves for the next owner of its shards. Empty if the text is
+ * none.
+ */
 export function parseJSONObject(text: string | undefined): HandoverNotes {
   const notes = tryParseJSON(text);
   return isRecord(notes) ? notes : {};
@@ -98,7 +111,10 @@ export function shardTableAnnotations(table: ShardTable | undefined): Readonly<R
   return { [tableAnnotation]: whole.length > maxTableLength ? JSON.stringify({ leader, shares: shards }) : whole };
 }
 
-/** The annotation for a replica's heartbeat. Hashed, because the name of a Pod can be too long for the name of an annotation. */
+/**
+ * The annotation for a replica's heartbeat. Hashed, because the name of a Pod can be too long for the name of an
+ * annotation.
+ */
 const heartbeatAnnotationName = (identity: string): string => `${heartbeatAnnotationPrefix}${hash(identity)}`;
 
 /** The annotations of a Lease patch that writes a replica's heartbeat. */

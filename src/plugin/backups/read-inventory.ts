@@ -1,4 +1,5 @@
-// Lists the backups of a cluster with a short-lived agent Pod. So the credentials of the store stay in Kubernetes, and cloud identities work.
+// Lists the backups of a cluster with a short-lived agent Pod. So the credentials of the store stay in Kubernetes, and
+// cloud identities work.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterInventory, InventoryLine } from '../../agent/protocol/inventory-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
@@ -36,7 +37,8 @@ export async function readInventory(call: Invocation, cluster: EtcdCluster): Pro
 
 /**
  * Finds the image and command for the agent Pod that reads the store: from --agent-image, or from the operator's Pods.
- * The image gets the credentials of the store. So it comes from one namespace that the user knows, and never from a search by label in all.
+ * The image gets the credentials of the store. So it comes from one namespace that the user knows, and never from a
+ * search by label in all.
  */
 async function findAgentProgram({ kubectl, options }: Invocation): Promise<AgentProgram> {
   const { 'agent-image': given, 'operator-namespace': namespace = 'etcd-operator-system' } = options;
@@ -56,7 +58,9 @@ async function findAgentProgram({ kubectl, options }: Invocation): Promise<Agent
   );
 }
 
-/** The agent's image, command and pull settings, taken from an operator Pod. Empty if the Pod has no operator container. */
+/**
+ * The agent's image, command and pull settings, taken from an operator Pod. Empty if the Pod has no operator container.
+ */
 function agentProgramOf({ spec }: Pod): readonly AgentProgram[] {
   const { containers = [], imagePullSecrets = [] } = { ...spec };
   const pullSecrets = imagePullSecrets.flatMap(({ name }) => name ?? []);

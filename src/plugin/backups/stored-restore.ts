@@ -14,7 +14,10 @@ export interface BackupSelector {
   readonly target?: ParsedRecoveryTarget | undefined;
 }
 
-/** The backup chosen for a restore: its cluster ID, snapshot and recovery target. Without a target, only the snapshot is restored. */
+/**
+ * The backup chosen for a restore: its cluster ID, snapshot and recovery target. Without a target, only the snapshot is
+ * restored.
+ */
 export interface SelectedBackup {
   readonly clusterID: string;
   readonly snapshot: InventorySnapshot;
@@ -55,7 +58,10 @@ function selectBackupOfCluster(backups: ClusterInventory, selector: BackupSelect
   return fits ? { clusterID, snapshot, target } : undefined;
 }
 
-/** The recovery target within one cluster's backups. The default is the newest state. Without a history, that is the newest snapshot, which needs no target. */
+/**
+ * The recovery target within one cluster's backups. The default is the newest state. Without a history, that is the
+ * newest snapshot, which needs no target.
+ */
 function recoveryTargetIn(
   { windows, revision, snapshots }: ClusterInventory,
   { manifest, target }: BackupSelector,
@@ -64,7 +70,9 @@ function recoveryTargetIn(
   return windows.length === 0 && revision === snapshots[0]?.revision ? undefined : { target: 'Newest' };
 }
 
-/** Whether a snapshot is no newer than the recovery target. The snapshot must be of the timeline that has the target. */
+/**
+ * Whether a snapshot is no newer than the recovery target. The snapshot must be of the timeline that has the target.
+ */
 function isAtOrBefore({ time, revision }: InventorySnapshot, target: SelectedBackup['target']): boolean {
   if (target?.target === 'Time') return parseTimeMs(time) <= target.time;
   return target?.target !== 'Revision' || Number(revision) <= target.revision;

@@ -33,7 +33,10 @@ export const checkCommand: Command = {
   },
 };
 
-/** Builds a performance test's settings (write rate, duration, injected faults) from the options of `kubectl etcdc check`. Kubernetes validates the ranges. */
+/**
+ * Builds a performance test's settings (write rate, duration, injected faults) from the options of
+ * `kubectl etcdc check`. Kubernetes validates the ranges.
+ */
 function parseCheckOptions({ options }: Invocation) {
   const { 'writes-per-second': rate = '150', duration = '1m' } = options;
   if (!/^\d{1,9}$/.test(String(rate))) throw new CliError('--writes-per-second must be a whole number from 1 to 1000.');

@@ -79,7 +79,10 @@ function withAddress(info: ConnectionInfo, address: string | undefined): Connect
   return { ...rest, address };
 }
 
-/** How to connect to the EtcdCluster, or as the EtcdUser, that the command line names. Throws a CliError if the name is ambiguous. */
+/**
+ * How to connect to the EtcdCluster, or as the EtcdUser, that the command line names. Throws a CliError if the name is
+ * ambiguous.
+ */
 async function resolveConnectionInfo(call: Invocation): Promise<ConnectionInfo> {
   const { cluster, user } = await getClusterAndUser(call);
   const asked = stringOption(call, 'user');
@@ -108,7 +111,8 @@ async function addressNotesFor({ kubectl }: Invocation, user: EtcdUser): Promise
 }
 
 /**
- * Gets the EtcdCluster and the EtcdUser of this name. A person often has rights for only one kind, so kubectl says why it fails only if neither can be read.
+ * Gets the EtcdCluster and the EtcdUser of this name. A person often has rights for only one kind, so kubectl says why
+ * it fails only if neither can be read.
  */
 async function getClusterAndUser({ kubectl, args: [word = ''] }: Invocation) {
   const [, kind, name = word] = /^(?:etcd)?(cluster|user)s?(?:\.etcdoperator\.dev)?\/(.+)$/i.exec(word) ?? [];

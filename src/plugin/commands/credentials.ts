@@ -62,7 +62,10 @@ function credentialSourcesOf({ tls, login }: ConnectionInfo): Readonly<Record<st
   };
 }
 
-/** Reads the content of each credentials file. Reads each Secret once, so that a certificate and its key belong together also during a renewal. */
+/**
+ * Reads the content of each credentials file. Reads each Secret once, so that a certificate and its key belong together
+ * also during a renewal.
+ */
 async function readCredentials({ kubectl }: Invocation, info: ConnectionInfo): Promise<ReadonlyMap<string, Buffer>> {
   const secrets = new Map<string, Secret>();
   const contentOf = async (source: LiteralOrSecret): Promise<Buffer> => {
@@ -102,8 +105,8 @@ export const replaceLoginCommand: Command = {
 };
 
 /**
- * Waits until an EtcdUser's status counts one more rotation of its password or certificate. Throws a CliError if the EtcdUser is stalled.
- * `Ready` does not tell: it is still True right after the request.
+ * Waits until an EtcdUser's status counts one more rotation of its password or certificate. Throws a CliError if the
+ * EtcdUser is stalled. `Ready` does not tell: it is still True right after the request.
  */
 async function waitForNewLogin(call: Invocation, asked: EtcdUser): Promise<void> {
   const isReplaced = ({ status }: EtcdUser): boolean =>

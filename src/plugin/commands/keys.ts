@@ -1,5 +1,5 @@
-// Lists the changes of a key in a history, and restores single keys into the running cluster. Only agents can read the store, so each request is an
-// EtcdOperation, and the plugin waits for its result.
+// Lists the changes of a key in a history, and restores single keys into the running cluster. Only agents can read the
+// store, so each request is an EtcdOperation, and the plugin waits for its result.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { RestoreKeys } from '../../crd/schema/keys.ts';
 import { shellQuote } from '../../values/shell-word.ts';
@@ -38,7 +38,10 @@ export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key
   call.say(changesScreen(changes, { key, command }, clock));
 }
 
-/** Runs `restore --prefix` or `--key`: restores keys from the continuous backup into the running cluster. Resolves to the exit code. */
+/**
+ * Runs `restore --prefix` or `--key`: restores keys from the continuous backup into the running cluster. Resolves to
+ * the exit code.
+ */
 export async function runKeyRestore(call: Invocation): Promise<number> {
   const clock = { now: Date.now(), zone: localZone };
   const keys = parseKeySelection(call);
@@ -112,7 +115,10 @@ async function confirmWrite({ options }: Invocation, writes: number, cluster: Et
   return askYesOrNo(`Write ${String(writes)} ${writes === 1 ? 'key' : 'keys'} into ${clusterDisplayKey(cluster)}?`);
 }
 
-/** Creates an EtcdOperation that previews or restores keys, or lists a key's changes, and resolves to this field of its status. */
+/**
+ * Creates an EtcdOperation that previews or restores keys, or lists a key's changes, and resolves to this field of its
+ * status.
+ */
 function runKeysOperation<F extends 'preview' | 'restored' | 'changes'>(
   call: Invocation,
   cluster: EtcdCluster,

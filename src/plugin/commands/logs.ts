@@ -7,7 +7,10 @@ import { CliError, KubectlError } from '../kubectl.ts';
 import { formatRecorderLogLine } from '../recorder-log.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 
-/** `kubectl etcdc logs`: shows the logs of a cluster's members and its recorder (continuous backup agent), merged by time. */
+/**
+ * `kubectl etcdc logs`: shows the logs of a cluster's members and its recorder (continuous backup agent), merged by
+ * time.
+ */
 export const logsCommand: Command = {
   usage: 'NAME',
   does: 'Shows the logs of members and recorder by time. * marks the leader',
@@ -36,7 +39,10 @@ async function readMemberLogs({ kubectl, options }: Invocation, cluster: EtcdClu
     sink(parseLogEntry(line, cluster.status?.leader));
 }
 
-/** Reads the recorder's log, without lines that repeat the one before. A recorder that does not start hides no log of a member: kubectl has said why. */
+/**
+ * Reads the recorder's log, without lines that repeat the one before. A recorder that does not start hides no log of a
+ * member: kubectl has said why.
+ */
 async function readRecorderLog({ kubectl, options }: Invocation, cluster: EtcdCluster, sink: LogSink): Promise<void> {
   if (cluster.spec.backup?.history === undefined) return;
   let before = '';

@@ -83,8 +83,8 @@ const defaultClusterName = (set: StatefulSet): string =>
     .slice(0, 46)}-new`;
 
 /**
- * Throws a CliError if the name for a migration's new cluster is invalid, or collides with the source's StatefulSet or Services.
- * The operator adopts no foreign object, and Helm charts name their objects as it does.
+ * Throws a CliError if the name for a migration's new cluster is invalid, or collides with the source's StatefulSet or
+ * Services. The operator adopts no foreign object, and Helm charts name their objects as it does.
  */
 function checkNewClusterName(name: string, { set, services }: SourceInstallation): void {
   if (!/^[a-z]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
@@ -99,7 +99,9 @@ function checkNewClusterName(name: string, { set, services }: SourceInstallation
 /** Name suffixes of the Secrets in which charts keep a client certificate that no Pod mounts. */
 const clientSecretSuffixes = ['root-client-certs', 'client-tls', 'client-certs', 'client'];
 
-/** Reads the Services, NetworkPolicies, Secrets and ConfigMaps of the etcd to migrate from, and its possible clients. */
+/**
+ * Reads the Services, NetworkPolicies, Secrets and ConfigMaps of the etcd to migrate from, and its possible clients.
+ */
 async function readInstallation(kubectl: Kubectl, set: StatefulSet, container: Container): Promise<SourceInstallation> {
   const named: readonly DataObjectRef[] = [
     ...mountedObjectsOf(set),
@@ -140,7 +142,10 @@ async function tryList<T>(kubectl: Kubectl, kind: string, resource: string): Pro
   return list === undefined ? { items: [], unlisted: [kind] } : { items: JSON.parse(list).items, unlisted: [] };
 }
 
-/** Reads a Secret or ConfigMap through kubectl, with decoded values. Returns a list of one, or an empty list if it cannot be read. */
+/**
+ * Reads a Secret or ConfigMap through kubectl, with decoded values. Returns a list of one, or an empty list if it
+ * cannot be read.
+ */
 async function readSecretOrConfigMap(kubectl: Kubectl, { kind, name }: DataObjectRef): Promise<readonly DataObject[]> {
   // Kubernetes accepts any text as the name of a mounted Secret.
   if (!isObjectName(name)) return [];

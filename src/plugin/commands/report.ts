@@ -85,7 +85,10 @@ function historyReportFiles(kubectl: Kubectl, cluster: EtcdCluster): ReportFiles
   };
 }
 
-/** The cluster's EtcdUsers as JSON, with the scope that the reader can list. Those of other clusters do not belong into the report. */
+/**
+ * The cluster's EtcdUsers as JSON, with the scope that the reader can list. Those of other clusters do not belong into
+ * the report.
+ */
 async function etcdUsersOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
   const { scope, users } = await listClusterUsers(kubectl, cluster);
   if (scope === 'nowhere') throw new CliError('Kubernetes refuses the list of EtcdUsers.');
@@ -98,7 +101,10 @@ async function eventsOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string>
   return eventLinesOf(all, cluster.metadata?.name ?? '');
 }
 
-/** The lines of `kubectl get events` that name the cluster, or an object whose name begins with `NAME-`, as those of its Pods and PVCs do. */
+/**
+ * The lines of `kubectl get events` that name the cluster, or an object whose name begins with `NAME-`, as those of its
+ * Pods and PVCs do.
+ */
 export const eventLinesOf = (table: string, name: string): string =>
   table
     .split('\n')
@@ -132,7 +138,10 @@ async function writeReportFiles(parts: ReportFiles, folder: string): Promise<rea
   return missing.flat();
 }
 
-/** Escapes control characters in a file of a bug report, which people read in a terminal. JSON keeps its data, and kubectl has escaped the YAML. */
+/**
+ * Escapes control characters in a file of a bug report, which people read in a terminal. JSON keeps its data, and
+ * kubectl has escaped the YAML.
+ */
 function printableFile(file: string, text: string): string {
   if (file.endsWith('.yaml')) return text;
   return file.endsWith('.json') ? printableJSON(text) : printableText(text);
@@ -167,7 +176,8 @@ const secretPatterns: readonly RegExp[] = [
   /([?&](?:sig|x-amz-signature|x-amz-security-token|x-goog-signature)=)[^&\s"'\\]+/gi,
   // `etcdctl --user root:PASSWORD`.
   /(--user[= ][^\s:]+:)[^\s"'\\]+/g,
-  // Keys, values and passwords in the log of etcd, about slow requests and at level Debug. A quote inside has more backslashes than the last one.
+  // Keys, values and passwords in the log of etcd, about slow requests and at level Debug. A quote inside has more
+  // backslashes than the last one.
   /(\b(?:key|range_end|value|simple_token|(?:hashed_)?password):(?<before>\\*)").*?(?<!\\)(?=\k<before>")/gs,
   // The value first up to its closing quote. Without one, up to a space or the end of a list.
   new RegExp(String.raw`(${secretFieldPattern}(?<before>\\*)(?<quote>["'])).*?(?<!\\)(?=\k<before>\k<quote>)`, 'gi'),
@@ -176,6 +186,9 @@ const secretPatterns: readonly RegExp[] = [
   /(\b(?:key|range_begin|range_end):)[^\s"\\;].*?(?=; (?:[a-z_]+:|\}))/g,
 ];
 
-/** Redacts private keys, tokens, passwords and etcd data in a bug report. Names of objects, nodes and addresses stay: a report is useless without them. */
+/**
+ * Redacts private keys, tokens, passwords and etcd data in a bug report. Names of objects, nodes and addresses stay: a
+ * report is useless without them.
+ */
 export const redactSecrets = (text: string): string =>
   secretPatterns.reduce((rest, secret) => rest.replace(secret, `$1${redactionMarker}`), text);

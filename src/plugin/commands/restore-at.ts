@@ -24,7 +24,10 @@ export interface CliRestoreSource {
   readonly data: string;
 }
 
-/** Resolves `restore --at` to a restore spec, and prints the recovery target. Changes nothing. Throws a CliError if the continuous backup does not cover it. */
+/**
+ * Resolves `restore --at` to a restore spec, and prints the recovery target. Changes nothing. Throws a CliError if the
+ * continuous backup does not cover it.
+ */
 export async function resolvePointInTimeSource(call: Invocation, at: string): Promise<CliRestoreSource> {
   const clock = { now: Date.now(), zone: localZone };
   rejectUnquotedTime(at, call.args, clock);
@@ -42,7 +45,10 @@ export async function resolvePointInTimeSource(call: Invocation, at: string): Pr
   return { cluster, restore, data: 'that point in time' };
 }
 
-/** The decryption Secret from the command-line options. Throws a CliError if the continuous backup is encrypted, and the user names none. */
+/**
+ * The decryption Secret from the command-line options. Throws a CliError if the continuous backup is encrypted, and the
+ * user names none.
+ */
 export function requireDecryption(call: Invocation, cluster: EtcdCluster): Pick<Restore, 'decryptionSecret'> {
   const decryption = decryptionOf(call);
   if (decryption.decryptionSecret !== undefined || !isEncrypted(cluster)) return decryption;
@@ -75,7 +81,10 @@ async function findSavedCluster(
   }
 }
 
-/** A restore from the cluster's backup destination. It needs no EtcdSnapshot, and also covers the time before an earlier restore. */
+/**
+ * A restore from the cluster's backup destination. It needs no EtcdSnapshot, and also covers the time before an earlier
+ * restore.
+ */
 function restoreFromLocation(cluster: EtcdCluster): Restore {
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const destination = cluster.spec.backup?.destination;

@@ -1,4 +1,5 @@
-// Resolves `restore` with --filename, --cluster-id or --snapshot. These need only the store: no status, and no EtcdSnapshot.
+// Resolves `restore` with --filename, --cluster-id or --snapshot. These need only the store: no status, and no
+// EtcdSnapshot.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
 import { printableLines } from '../../values/printable.ts';
@@ -36,7 +37,10 @@ export async function resolveStoredSource(call: Invocation): Promise<CliRestoreS
   return { cluster, restore, data: 'that backup' };
 }
 
-/** A restore's `decryptionSecret`: from the command line, or else from `fromBackup`. Throws a CliError if an encrypted backup has none. */
+/**
+ * A restore's `decryptionSecret`: from the command line, or else from `fromBackup`. Throws a CliError if an encrypted
+ * backup has none.
+ */
 function decryptionFor(
   call: Invocation,
   { spec }: EtcdCluster,

@@ -22,7 +22,10 @@ import { decryptionOf, resolvePointInTimeSource, type CliRestoreSource } from '.
 import { resolveStoredSource, storedSourceOptions } from './restore-stored.ts';
 import { createOperation } from './tasks.ts';
 
-/** `kubectl etcdc restore`: restores a snapshot or a point in time, into a new cluster or in place, or restores single keys. */
+/**
+ * `kubectl etcdc restore`: restores a snapshot or a point in time, into a new cluster or in place, or restores single
+ * keys.
+ */
 export const restoreCliCommand: Command = {
   usage: 'NAME [NEW]',
   does: 'Creates NEW from EtcdSnapshot NAME, or with --at from cluster NAME',
@@ -100,7 +103,10 @@ async function requestRestore(
     : create(restoredClusterManifest(cluster, name, restore));
 }
 
-/** Replaces a cluster's data by an EtcdOperation of type Restore. A cluster that has not started has no data to replace, and gets the restore in its spec. */
+/**
+ * Replaces a cluster's data by an EtcdOperation of type Restore. A cluster that has not started has no data to replace,
+ * and gets the restore in its spec.
+ */
 async function restoreInPlace(
   call: Invocation,
   cluster: EtcdCluster,
@@ -143,8 +149,8 @@ function recreatedClusterManifest({ metadata, spec }: EtcdCluster, restore: Rest
 }
 
 /**
- * The name of the cluster that `restore` creates, or undefined for --in-place. Throws a CliError if both or neither are given.
- * `saved`: the name of the backed-up cluster, for the error message, because the user can have left it out.
+ * The name of the cluster that `restore` creates, or undefined for --in-place. Throws a CliError if both or neither are
+ * given. `saved`: the name of the backed-up cluster, for the error message, because the user can have left it out.
  */
 function parseNewName({ args: [, name], options }: Invocation, saved?: string): string | undefined {
   if ((name === undefined) === (options['in-place'] === true)) return name;
@@ -176,8 +182,8 @@ async function snapshotSource(call: Invocation): Promise<CliRestoreSource> {
 }
 
 /**
- * The manifest of a new cluster that starts from a backup. Copies the original's spec, without what only one cluster can have, such as `service` and
- * delegations.
+ * The manifest of a new cluster that starts from a backup. Copies the original's spec, without what only one cluster
+ * can have, such as `service` and delegations.
  */
 export function restoredClusterManifest(cluster: EtcdCluster, name: string, restore: Restore): object {
   const { metadata, status } = cluster;

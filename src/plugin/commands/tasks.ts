@@ -46,7 +46,10 @@ export async function createOperation(call: Invocation, cluster: EtcdCluster, ta
   await waitIfAsked(call, etcdOperations, created);
 }
 
-/** With --wait: prints the progress and the result of an EtcdOperation or EtcdSnapshot. Throws a CliError unless it succeeds. */
+/**
+ * With --wait: prints the progress and the result of an EtcdOperation or EtcdSnapshot. Throws a CliError unless it
+ * succeeds.
+ */
 async function waitIfAsked(call: Invocation, { plural }: Kind<KubeObject>, task: Task): Promise<void> {
   if (call.options['wait'] !== true) return;
   const resource = `${plural}.${group}`;
@@ -55,7 +58,10 @@ async function waitIfAsked(call: Invocation, { plural }: Kind<KubeObject>, task:
   call.say(printableLines([status.message ?? '']));
 }
 
-/** Creates an EtcdOperation or EtcdSnapshot, and prints the command that watches it. Kubernetes generates the name, so the task runs once. */
+/**
+ * Creates an EtcdOperation or EtcdSnapshot, and prints the command that watches it. Kubernetes generates the name, so
+ * the task runs once.
+ */
 async function createTaskObject(
   { kubectl, say }: Invocation,
   cluster: EtcdCluster,

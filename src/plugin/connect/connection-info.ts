@@ -1,4 +1,5 @@
-// How one client connects to etcd: the address, and the Secrets with its credentials. Pure. The plugin itself reads none of these Secrets.
+// How one client connects to etcd: the address, and the Secrets with its credentials. Pure. The plugin itself reads
+// none of these Secrets.
 import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
@@ -72,8 +73,8 @@ function keyNotes(user: EtcdUser): readonly string[] {
 const readyConditionOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
 
 /**
- * The text that says which etcd keys are delegated to an EtcdUser without `spec.permissions`: its Ready message, the only place where a tenant sees them.
- * Undefined if the spec has permissions.
+ * The text that says which etcd keys are delegated to an EtcdUser without `spec.permissions`: its Ready message, the
+ * only place where a tenant sees them. Undefined if the spec has permissions.
  */
 export const delegatedKeysOf = (user: EtcdUser): string | undefined =>
   user.spec.permissions === undefined ? (readyConditionOf(user)?.message ?? '') : undefined;
@@ -94,7 +95,10 @@ export function clusterConnectionInfo(cluster: EtcdCluster, asked?: string): Con
   return { ...info, notes: [...addressNotes(cluster), ...info.notes] };
 }
 
-/** The notes of `kubectl etcdc connect` on a cluster's addresses: the one for use outside Kubernetes, and why clients can fail to connect. */
+/**
+ * The notes of `kubectl etcdc connect` on a cluster's addresses: the one for use outside Kubernetes, and why clients
+ * can fail to connect.
+ */
 export function addressNotes({ spec: { service }, status }: EtcdCluster): readonly string[] {
   if (status === undefined) return [];
   // With `mode: Allow`, one port has both schemes, and the forms need that of the endpoint.
@@ -143,7 +147,9 @@ function withUser(cluster: EtcdCluster, open: ConnectionInfo, asked?: string): C
   return { ...open, ...login, title, notes: offer };
 }
 
-/** How to connect to a cluster, before the credentials of a user are added. Throws a CliError if it has no address yet. */
+/**
+ * How to connect to a cluster, before the credentials of a user are added. Throws a CliError if it has no address yet.
+ */
 function anonymousConnectionInfo(cluster: EtcdCluster): ConnectionInfo {
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const address = cluster.status?.endpoint;

@@ -1,5 +1,6 @@
-// Connection snippets for a shell, a Pod, Go and Node. Pure. The shell and the Pod set the variables of etcdctl, and the programs read only these. So names
-// stand in two snippets only, each with its own quotes, and no snippet has a password or a key.
+// Connection snippets for a shell, a Pod, Go and Node. Pure. The shell and the Pod set the variables of etcdctl, and
+// the programs read only these. So names stand in two snippets only, each with its own quotes, and no snippet has a
+// password or a key.
 import { shellQuote } from '../../values/shell-word.ts';
 import { yamlString } from '../yaml.ts';
 import type { SecretKeyLocation, LiteralOrSecret, ConnectionInfo } from './connection-info.ts';
@@ -32,7 +33,10 @@ const fileVariablesOf = ({ tls }: ConnectionInfo): EnvEntries<SecretKeyLocation>
 /** These lines of a snippet if the condition holds, otherwise none. */
 const linesIf = (isNeeded: boolean, ...lines: readonly string[]): readonly string[] => (isNeeded ? lines : []);
 
-/** A shell function that runs etcdctl in a subshell: no password stays in a variable, and no key in a file. `place`: options of kubectl. */
+/**
+ * A shell function that runs etcdctl in a subshell: no password stays in a variable, and no key in a file. `place`:
+ * options of kubectl.
+ */
 export function shellSnippet(info: ConnectionInfo, place: readonly string[]): readonly string[] {
   const values = valueVariablesOf(info);
   const files = fileVariablesOf(info);
@@ -67,7 +71,10 @@ function shellAssignment(name: string, value: LiteralOrSecret): string {
 /** Where the example Pod spec mounts the TLS Secret. */
 const mountPath = '/etc/etcd';
 
-/** Example Pod YAML, with the environment variables and the TLS volume that an application needs to connect to the cluster. */
+/**
+ * Example Pod YAML, with the environment variables and the TLS volume that an application needs to connect to the
+ * cluster.
+ */
 export function podEnvSnippet(info: ConnectionInfo): readonly string[] {
   const files = fileVariablesOf(info).map(([name, { key }]) => [name, `${mountPath}/${key}`] as const);
   const secretName = yamlString(info.tls?.secret ?? '');
@@ -86,7 +93,10 @@ export function podEnvSnippet(info: ConnectionInfo): readonly string[] {
   ];
 }
 
-/** The `value` or `valueFrom` of a variable. `$` is doubled: Kubernetes replaces `$(NAME)` in a value, and makes one `$` of two. */
+/**
+ * The `value` or `valueFrom` of a variable. `$` is doubled: Kubernetes replaces `$(NAME)` in a value, and makes one `$`
+ * of two.
+ */
 const envSourceOf = (value: LiteralOrSecret): string =>
   typeof value === 'string'
     ? `value: ${yamlString(value.replaceAll('$', () => '$$'))}`

@@ -1,10 +1,14 @@
-// Proposes `pod.env`, `pod.volumes` and `pod.volumeMounts` for what the manifest leaves out. They stay comments: the old chart owns their Secrets. Pure.
+// Proposes `pod.env`, `pod.volumes` and `pod.volumeMounts` for what the manifest leaves out. They stay comments: the
+// old chart owns their Secrets. Pure.
 import { reservedPathPattern, reservedVariablePattern } from '../../crd/helpers/pod-additions.ts';
 import { isDroppedFlag, unknownVariables } from './flags.ts';
 import { podTemplateSpecOf, type SourceInstallation } from './installation.ts';
 import type { SourceEtcdSettings } from './settings.ts';
 
-/** The optional `spec.pod` that would keep the migration source's extra environment variables and mounted files. Undefined if there is nothing to propose. */
+/**
+ * The optional `spec.pod` that would keep the migration source's extra environment variables and mounted files.
+ * Undefined if there is nothing to propose.
+ */
 export function proposedAdditions(installation: SourceInstallation, settings: SourceEtcdSettings): object | undefined {
   const { volumes, volumeMounts } = proposedVolumes(installation, settings);
   const fields = Object.entries({ env: proposedVariables(installation, settings), volumes, volumeMounts }).filter(
@@ -32,7 +36,10 @@ const proposedVariables = (installation: SourceInstallation, settings: SourceEtc
       };
     });
 
-/** The migration source's volumes and mounts to propose for `spec.pod`: those with a file that a left-out flag or an extra environment variable names. */
+/**
+ * The migration source's volumes and mounts to propose for `spec.pod`: those with a file that a left-out flag or an
+ * extra environment variable names.
+ */
 function proposedVolumes(installation: SourceInstallation, settings: SourceEtcdSettings) {
   const values = [
     ...[...settings.flags].filter(([name]) => isDroppedFlag(name)).map(([, value]) => value),

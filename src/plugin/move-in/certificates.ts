@@ -1,4 +1,5 @@
-// TLS in both directions: how the feeder connects to the source members, and how the new members get the trust of the source's clients.
+// TLS in both directions: how the feeder connects to the source members, and how the new members get the trust of the
+// source's clients.
 import { X509Certificate } from 'node:crypto';
 import { isObjectName, isSecretKey } from '../../crd/schema/patterns.ts';
 import { isServerName } from '../../crd/validate.ts';
@@ -52,7 +53,10 @@ function hasIssued(
   return chain.some((each) => authorities.some(({ publicKey }) => each.verify(publicKey)));
 }
 
-/** The client-side TLS of the source members. With a trusted CA, etcd asks for a certificate also without --client-cert-auth. */
+/**
+ * The client-side TLS of the source members. With a trusted CA, etcd asks for a certificate also without
+ * --client-cert-auth.
+ */
 export function sourceTLSOf(installation: SourceInstallation, settings: SourceEtcdSettings): SourceTLS {
   const { container, flags } = settings;
   const [certificate, key, trusted] = ['cert-file', 'key-file', 'trusted-ca-file'].map((flag) =>
@@ -79,8 +83,8 @@ const isForClients = ({ ca, keyUsage }: X509Certificate): boolean =>
   !ca && (keyUsage?.includes('1.3.6.1.5.5.7.3.2') ?? true);
 
 /**
- * Ranks a client certificate for connecting to the migration source, the lowest first: root's, those without alternative names, then those of servers.
- * Where etcd has users, the common name is the user.
+ * Ranks a client certificate for connecting to the migration source, the lowest first: root's, those without
+ * alternative names, then those of servers. Where etcd has users, the common name is the user.
  */
 const clientCertificateRank = ({ subject, subjectAltName }: X509Certificate): number =>
   /^CN=root$/m.test(subject) ? 0 : subjectAltName === undefined ? 1 : 2;
@@ -106,13 +110,16 @@ function findClientCertificate(
 type SecretFileSources = Readonly<Record<string, DataKeyRef | undefined>>;
 
 /**
- * Whether a reference to a key of a Secret or ConfigMap has a valid name and key: a StatefulSet can mount ones that no object can have.
- * Valid ones need no escaping for a shell, kubectl or a Go template.
+ * Whether a reference to a key of a Secret or ConfigMap has a valid name and key: a StatefulSet can mount ones that no
+ * object can have. Valid ones need no escaping for a shell, kubectl or a Go template.
  */
 const isValidKeyRef = (ref: DataKeyRef | undefined): ref is DataKeyRef =>
   ref !== undefined && isObjectName(ref.name) && isSecretKey(ref.key);
 
-/** Finds a Secret of the migration source that has the wanted files under the wanted keys, or else returns a new name and the command that creates it. */
+/**
+ * Finds a Secret of the migration source that has the wanted files under the wanted keys, or else returns a new name
+ * and the command that creates it.
+ */
 function findOrProposeSecret(
   installation: SourceInstallation,
   files: SecretFileSources,
@@ -135,7 +142,10 @@ function findOrProposeSecret(
   return { spec: name, notes: [{ kind: 'Do', text }] };
 }
 
-/** Finds or proposes the TLS Secret with which the feeder (replication agent) connects to the source: `spec.standby.endpoints.tlsSecret`. */
+/**
+ * Finds or proposes the TLS Secret with which the feeder (replication agent) connects to the source:
+ * `spec.standby.endpoints.tlsSecret`.
+ */
 export function feederSecret(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -164,7 +174,10 @@ export function feederSecret(
   };
 }
 
-/** Builds `spec.tls.client` for a migration's new cluster, so that clients keep their trusted CA, host names and own certificates. */
+/**
+ * Builds `spec.tls.client` for a migration's new cluster, so that clients keep their trusted CA, host names and own
+ * certificates.
+ */
 export function clientTLSSpecOf(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -203,8 +216,8 @@ export function clientTLSSpecOf(
 const maxExtraNames = 32;
 
 /**
- * The `spec.tls.client.extraNames` for a migration: the names and addresses in the source's server certificate, except localhost and those of Pods.
- * Those `serviceNames` that the certificate covers come first, also if only by a wildcard.
+ * The `spec.tls.client.extraNames` for a migration: the names and addresses in the source's server certificate, except
+ * localhost and those of Pods. Those `serviceNames` that the certificate covers come first, also if only by a wildcard.
  */
 function extraNamesOf(
   installation: SourceInstallation,
@@ -248,7 +261,10 @@ function revocationListOf(
   return { spec: undefined, notes: noteIf(path !== '', 'Access', text) };
 }
 
-/** The `spec.tls` of a migration's new cluster, given its part for clients. Peers use TLS if clients can, or if those of the source do. */
+/**
+ * The `spec.tls` of a migration's new cluster, given its part for clients. Peers use TLS if clients can, or if those of
+ * the source do.
+ */
 export function tlsSpecOf(
   { flags }: SourceEtcdSettings,
   client: object | undefined,
@@ -267,7 +283,9 @@ export function tlsSpecOf(
   };
 }
 
-/** The reference to a Secret with the source's client CA, so that the new cluster accepts existing client certificates. */
+/**
+ * The reference to a Secret with the source's client CA, so that the new cluster accepts existing client certificates.
+ */
 function trustedCASpecOf(
   installation: SourceInstallation,
   trusted: DataKeyRef | undefined,
@@ -303,7 +321,10 @@ function issuerSpecOf(
   return { spec: { type: 'Secret', secretName: name }, notes: [note] };
 }
 
-/** The cert-manager issuer of a Secret, from the annotations that cert-manager writes. An empty annotation means the default. */
+/**
+ * The cert-manager issuer of a Secret, from the annotations that cert-manager writes. An empty annotation means the
+ * default.
+ */
 function issuerRefOf(secret: DataObject | undefined): object | undefined {
   const given = ['name', 'kind', 'group'].map(
     (field) => [field, secret?.annotations[`cert-manager.io/issuer-${field}`] ?? ''] as const,

@@ -1,4 +1,5 @@
-// Finds the objects of the namespace that use names which go away with the old members. Prints only the names of these objects. Pure.
+// Finds the objects of the namespace that use names which go away with the old members. Prints only the names of these
+// objects. Pure.
 import { labels } from '../../crd/labels.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
 import { mentionsHost } from '../../values/server-name.ts';
@@ -26,7 +27,10 @@ function stringsBelow(value: unknown, fields: readonly string[], isBelow = false
   );
 }
 
-/** Whether the search for clients of the migration source can skip this workload: it has finished, or its owner is searched instead. */
+/**
+ * Whether the search for clients of the migration source can skip this workload: it has finished, or its owner is
+ * searched instead.
+ */
 function isSkippedInClientSearch(
   { kind, metadata, status }: PossibleClient,
   { unlisted }: SourceInstallation,
@@ -41,7 +45,8 @@ function isSkippedInClientSearch(
 
 /**
  * The workloads and ConfigMaps to search for clients of the migration source.
- * Excludes those of a standby and of the source itself, except for ConfigMaps that the source shares with an application.
+ * Excludes those of a standby and of the source itself, except for ConfigMaps that the source shares with an
+ * application.
  */
 function applicationObjects(installation: SourceInstallation): readonly PossibleClient[] {
   const isSource = ({ kind, name }: { kind: string; name: string }) =>

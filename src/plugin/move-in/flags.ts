@@ -1,4 +1,5 @@
-// Classifies each flag and variable of the source, and lists those that the manifest lacks. Prints only names: a value can be a password. Pure.
+// Classifies each flag and variable of the source, and lists those that the manifest lacks. Prints only names: a value
+// can be a password. Pure.
 import { quoteIfUnusual } from '../../values/sentence.ts';
 import { listNote, noteIf, type MigrationNote, type SourceInstallation } from './installation.ts';
 import { flagOfVariable, type SourceEtcdSettings } from './settings.ts';
@@ -115,8 +116,8 @@ export const isKnownFlag = (flag: string): boolean =>
   isDroppedFlag(flag) || [carriedFlags, irrelevantFlags].some((names) => names.test(withoutExperimentalPrefix(flag)));
 
 /**
- * Matches the source's environment variables that need no migration note: the password of root, which is carried over, and
- * those that only etcdctl, a shell or the start script of Bitnami's image reads.
+ * Matches the source's environment variables that need no migration note: the password of root, which is carried over,
+ * and those that only etcdctl, a shell or the start script of Bitnami's image reads.
  */
 const irrelevantVariables = anyOf(`
   (ETCD_)?ROOT_PASSWORD(_FILE)? ETCDCTL_.+ PATH HOME BITNAMI_DEBUG MY_STS_NAME ALLOW_NONE_AUTHENTICATION
@@ -125,7 +126,10 @@ const irrelevantVariables = anyOf(`
 /** The environment variable that turns on automatic restores in Bitnami's etcd image. */
 const recoveryVariable = 'ETCD_DISASTER_RECOVERY';
 
-/** The migration source's environment variables that are no flag of etcd, no field of the Pod, and no input of another setting. */
+/**
+ * The migration source's environment variables that are no flag of etcd, no field of the Pod, and no input of another
+ * setting.
+ */
 export function unknownVariables(
   { held }: SourceInstallation,
   { container, variables }: SourceEtcdSettings,

@@ -1,4 +1,5 @@
-// What Kubernetes has of an etcd that runs as a StatefulSet, and where the files and variables of its containers come from. Pure.
+// What Kubernetes has of an etcd that runs as a StatefulSet, and where the files and variables of its containers come
+// from. Pure.
 import type { V1Container, V1NetworkPolicy, V1StatefulSet, V1Volume } from '@kubernetes/client-node';
 import type { Raw, Service } from '../../kube/objects.ts';
 import { formatList } from '../../values/sentence.ts';
@@ -26,7 +27,9 @@ export interface DataObject extends DataObjectRef {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** A workload or ConfigMap in the namespace of the migration source, which is searched for addresses of the old etcd. */
+/**
+ * A workload or ConfigMap in the namespace of the migration source, which is searched for addresses of the old etcd.
+ */
 export interface PossibleClient {
   readonly kind: string;
   readonly metadata: NonNullable<StatefulSet['metadata']> & { readonly name: string };
@@ -59,8 +62,8 @@ export interface SpecWithNotes<T> {
 /** A remark for the user in the manifest that `move-in` prints. */
 export interface MigrationNote {
   /**
-   * Access: more clients get in, or fewer. Do: necessary for the migration. Unknown: the plugin could not find it out. Differs: the new cluster is not
-   * like the source in another way.
+   * Access: more clients get in, or fewer. Do: necessary for the migration. Unknown: the plugin could not find it out.
+   * Differs: the new cluster is not like the source in another way.
    */
   readonly kind: 'Access' | 'Do' | 'Unknown' | 'Differs';
   readonly text: string;
@@ -139,7 +142,10 @@ export function keyRefOfVariable({ valueFrom = {} }: NonNullable<Container['env'
   return reference && { kind: secretKeyRef ? 'Secret' : 'ConfigMap', name: reference.name ?? '', key: reference.key };
 }
 
-/** The key of a Secret or ConfigMap that is mounted as this file. Undefined for a file of the image or of another kind of volume. */
+/**
+ * The key of a Secret or ConfigMap that is mounted as this file. Undefined for a file of the image or of another kind
+ * of volume.
+ */
 export function keyRefOfFile(
   installation: SourceInstallation,
   { volumeMounts = [] }: Container,

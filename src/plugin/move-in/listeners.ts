@@ -10,7 +10,9 @@ import { clientListener, clientSchemesOf, listenersOf, remoteURLsOf, type Source
 /** Whether the URL is valid for `service.advertiseURLs`. */
 const isAdvertisable = (url: string): boolean => new RegExp(patterns.advertiseURL).test(url) && URL.canParse(url);
 
-/** The migration source's advertised client URLs that name no single member, and so can stay valid after the cutover. */
+/**
+ * The migration source's advertised client URLs that name no single member, and so can stay valid after the cutover.
+ */
 function stableURLsOf(installation: SourceInstallation, settings: SourceEtcdSettings): readonly string[] {
   const pods = statefulSetPodNames(installation.set);
   return remoteURLsOf(settings, 'advertise-client-urls').filter((url) => {
@@ -24,19 +26,28 @@ function stableURLsOf(installation: SourceInstallation, settings: SourceEtcdSett
   });
 }
 
-/** Whether the migration source advertises only shared client URLs, so that member discovery gives no address of an individual member. */
+/**
+ * Whether the migration source advertises only shared client URLs, so that member discovery gives no address of an
+ * individual member.
+ */
 function advertisesNoMember(installation: SourceInstallation, settings: SourceEtcdSettings): boolean {
   const stable = stableURLsOf(installation, settings);
   return stable.length > 0 && stable.length === remoteURLsOf(settings, 'advertise-client-urls').length;
 }
 
-/** Whether the replication agent can learn each source member's address from etcd's member list: by its client URL, or by its peer URL with default ports. */
+/**
+ * Whether the replication agent can learn each source member's address from etcd's member list: by its client URL, or
+ * by its peer URL with default ports.
+ */
 export const areMembersDiscoverable = (installation: SourceInstallation, settings: SourceEtcdSettings): boolean =>
   !advertisesNoMember(installation, settings) ||
   (clientListener(settings).port === clientPort &&
     listenersOf(settings, 'initial-advertise-peer-urls').some(({ port }) => port === peerPort));
 
-/** The migration notes which warn that the addresses of individual source members are no longer advertised after the cutover. */
+/**
+ * The migration notes which warn that the addresses of individual source members are no longer advertised after the
+ * cutover.
+ */
 function discoveryNotes(installation: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] {
   const stable = stableURLsOf(installation, settings);
   const external = remoteURLsOf(settings, 'advertise-client-urls')
@@ -58,8 +69,8 @@ function discoveryNotes(installation: SourceInstallation, settings: SourceEtcdSe
 }
 
 /**
- * Builds `spec.service` for a migration's new cluster, so that it advertises only lasting addresses, with the scheme of the source.
- * `isCertified`: whether the source's certificate covers a host name.
+ * Builds `spec.service` for a migration's new cluster, so that it advertises only lasting addresses, with the scheme of
+ * the source. `isCertified`: whether the source's certificate covers a host name.
  */
 export function advertisedSpecOf(
   installation: SourceInstallation,

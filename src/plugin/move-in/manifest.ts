@@ -34,7 +34,9 @@ export interface MigrationManifest {
   readonly additions: object | undefined;
 }
 
-/** Builds the standby EtcdCluster that `move-in` proposes for an existing etcd StatefulSet, with the notes for the user. */
+/**
+ * Builds the standby EtcdCluster that `move-in` proposes for an existing etcd StatefulSet, with the notes for the user.
+ */
 export function buildMigrationManifest(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -78,7 +80,8 @@ export function buildMigrationManifest(
 
 /**
  * Builds the spec fields `service`, `tls`, `auth` and `standby` for a migration's new cluster.
- * With a password, the operator needs https for itself, so a source without TLS gets mode Allow, which leaves http to the applications.
+ * With a password, the operator needs https for itself, so a source without TLS gets mode Allow, which leaves http to
+ * the applications.
  */
 function connectivitySpecOf(
   installation: SourceInstallation,

@@ -1,4 +1,5 @@
-// The steps of a live migration, from the first snapshot of the source to an ordinary cluster: its progress, and the next command. Pure.
+// The steps of a live migration, from the first snapshot of the source to an ordinary cluster: its progress, and the
+// next command. Pure.
 import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
 import { formatTable } from '../../values/table.ts';
 import { parseTimeMs } from '../../values/time.ts';
@@ -23,7 +24,10 @@ const readyToSwitchCondition = ({ conditions }: EtcdClusterStatus) =>
 /** Whether a standby's status says that a cutover can start. */
 const isReadyToSwitch = (status: EtcdClusterStatus): boolean => readyToSwitchCondition(status)?.status === 'True';
 
-/** The reasons of the condition ReadyToSwitch that the status screen counts toward a migration's cutover step, and not toward replication. */
+/**
+ * The reasons of the condition ReadyToSwitch that the status screen counts toward a migration's cutover step, and not
+ * toward replication.
+ */
 const cutoverReasons = ['OldPodsHaveOwner', 'SourceNotPaused', 'DryRunFailed'];
 
 /**
@@ -44,7 +48,10 @@ function currentMigrationStep({ spec, status }: EtcdCluster): MigrationStep | un
   return status.switch?.completionTime === undefined ? 'Stop the old members' : 'Remove spec.standby';
 }
 
-/** The status screen's headline for a migration's standby cluster, instead of "no writes": clients use the source. Undefined after the takeover. */
+/**
+ * The status screen's headline for a migration's standby cluster, instead of "no writes": clients use the source.
+ * Undefined after the takeover.
+ */
 export function standbyHeadline({ standby }: EtcdClusterStatus): string | undefined {
   if (standby === undefined || standby.phase === 'TakenOver') return undefined;
   return ['Copying', 'Following'].includes(standby.phase)
@@ -96,7 +103,10 @@ function switchDetail({ standby, switch: last }: EtcdClusterStatus, ago: AgoForm
   return completionTime === undefined ? '' : `was rolled back ${ago(completionTime)}`;
 }
 
-/** The user's next steps in a live migration, for the status screen. The operator's plan lacks them: it treats a replicating standby as settled. */
+/**
+ * The user's next steps in a live migration, for the status screen. The operator's plan lacks them: it treats a
+ * replicating standby as settled.
+ */
 export function nextMigrationActions(cluster: EtcdCluster): readonly string[] {
   const { metadata: { name = '', namespace = '' } = {}, status } = cluster;
   if (currentMigrationStep(cluster) === 'Remove spec.standby') {

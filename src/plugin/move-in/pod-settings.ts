@@ -5,7 +5,10 @@ import { quoteIfUnusual } from '../../values/sentence.ts';
 import { listNote, noteIf, podTemplateSpecOf, type MigrationNote, type SourceInstallation } from './installation.ts';
 import type { SourceEtcdSettings } from './settings.ts';
 
-/** Which fields of one part of the source's StatefulSet need no migration note: those that are handled, irrelevant, or the same in the new members. */
+/**
+ * Which fields of one part of the source's StatefulSet need no migration note: those that are handled, irrelevant, or
+ * the same in the new members.
+ */
 interface MigratedFieldTable {
   /** Carried over, or examined part by part. */
   readonly handled: readonly string[];
@@ -42,7 +45,10 @@ const containerFields: MigratedFieldTable = {
   same: { imagePullPolicy: 'IfNotPresent' },
 };
 
-/** The volume types of the source's Pods that need no migration note: they matter only through the flags that name their files. */
+/**
+ * The volume types of the source's Pods that need no migration note: they matter only through the flags that name their
+ * files.
+ */
 const volumeFields: MigratedFieldTable = {
   handled: ['name', 'secret', 'configMap', 'projected', 'downwardAPI', 'emptyDir'],
 };
@@ -54,7 +60,9 @@ const claimFields: MigratedFieldTable = {
   same: { accessModes: 'ReadWriteOnce', volumeMode: 'Filesystem' },
 };
 
-/** Matches the Pod annotations that only serve to trigger a rolling restart of a StatefulSet, such as `checksum/config`. */
+/**
+ * Matches the Pod annotations that only serve to trigger a rolling restart of a StatefulSet, such as `checksum/config`.
+ */
 const restartAnnotation = /^checksum\/|^kubectl\.kubernetes\.io\/restartedAt$/;
 /** Matches the label and annotation keys of service meshes and network plugins. */
 const meshOrCNIKeyPattern =
@@ -78,7 +86,10 @@ const droppedFieldNames = (
 /** Returns a function that formats a name as `the KIND NAME`, for a migration note. */
 const formatNamedObject = (what: string) => (name: string) => `the ${what} ${quoteIfUnusual(name)}`;
 
-/** The source's Pod settings through which clients can reach the old members, or which can keep them out, as text. A sidecar can be a proxy. */
+/**
+ * The source's Pod settings through which clients can reach the old members, or which can keep them out, as text. A
+ * sidecar can be a proxy.
+ */
 function networkSettings({ set }: SourceInstallation, { container }: SourceEtcdSettings): readonly string[] {
   const { hostNetwork, containers, initContainers = [] } = podTemplateSpecOf(set);
   const { labels, annotations } = set.spec?.template.metadata ?? {};

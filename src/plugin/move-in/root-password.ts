@@ -14,7 +14,10 @@ export interface PasswordSecretRef {
   readonly key: string;
 }
 
-/** The environment variables that can hold the migration source's root password: that of Bitnami's image, and the one that start scripts use. */
+/**
+ * The environment variables that can hold the migration source's root password: that of Bitnami's image, and the one
+ * that start scripts use.
+ */
 const rootPasswordVariables = ['ETCD_ROOT_PASSWORD', 'ROOT_PASSWORD'];
 
 /** Finds the Secret with the root password of the migration source, or proposes one, with notes for the user. */
@@ -41,8 +44,8 @@ export function findRootPassword(
 }
 
 /**
- * The Secret or ConfigMap keys from which the source gets a password variable: one entry for each of NAME_FILE and NAME that is set.
- * Undefined: the value stands in the Pod itself.
+ * The Secret or ConfigMap keys from which the source gets a password variable: one entry for each of NAME_FILE and NAME
+ * that is set. Undefined: the value stands in the Pod itself.
  */
 function passwordLocationsOf(
   installation: SourceInstallation,

@@ -37,7 +37,10 @@ const podServicesOf = (installation: SourceInstallation): readonly Service[] =>
 
 const isHeadless = ({ spec }: Service): boolean => spec?.clusterIP === 'None';
 
-/** Matches the host names that go away with the source: those of its Pods, and of their headless and single-Pod Services. */
+/**
+ * Matches the host names that go away with the source: those of its Pods, and of their headless and single-Pod
+ * Services.
+ */
 export function memberHostPattern(installation: SourceInstallation): RegExp {
   const services = [...sourceServicesOf(installation).filter(isHeadless), ...podServicesOf(installation)];
   const names = [
@@ -60,7 +63,10 @@ function clientPortOf({ spec }: Service, settings: SourceEtcdSettings) {
 const isGoverning = (service: Service, { set }: SourceInstallation): boolean =>
   metadataNameOf(service) === set.spec?.serviceName && isHeadless(service);
 
-/** The migration source's Services that are pointed at the new members at the cutover. Headless Services stay: they give the source members their names. */
+/**
+ * The migration source's Services that are pointed at the new members at the cutover. Headless Services stay: they give
+ * the source members their names.
+ */
 export function movableServicesOf(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -87,7 +93,10 @@ export function movableServicesOf(
 /** The names and numbers of the ports that a member's Pod has. */
 const memberPorts = ['client', 'peer', 'metrics', clientPort, peerPort, metricsPort];
 
-/** The migration notes for a Service that targets ports which the new members lack: the cutover changes only its selector. */
+/**
+ * The migration notes for a Service that targets ports which the new members lack: the cutover changes only its
+ * selector.
+ */
 function portNotes(service: Service, settings: SourceEtcdSettings): readonly MigrationNote[] {
   const client = clientPortOf(service, settings);
   return (service.spec?.ports ?? []).flatMap((each) => {
@@ -103,7 +112,10 @@ function portNotes(service: Service, settings: SourceEtcdSettings): readonly Mig
   });
 }
 
-/** Notes on the NetworkPolicies that possibly select the source Pods, or let clients out to them. `matchExpressions` and namespaces are ignored. */
+/**
+ * Notes on the NetworkPolicies that possibly select the source Pods, or let clients out to them. `matchExpressions` and
+ * namespaces are ignored.
+ */
 function policyNotes(installation: SourceInstallation): readonly MigrationNote[] {
   return installation.policies.flatMap((policy) => {
     const { podSelector, egress = [] } = policy.spec ?? {};
@@ -133,14 +145,20 @@ export function hostsOf({ set }: SourceInstallation, { flags }: SourceEtcdSettin
   return [`${inNamespace}.svc`, `${inNamespace}.svc.${domain}`, inNamespace, short];
 }
 
-/** One way for the replication agent to reach the migration source: a port, short host names, and what the user must set up for it. */
+/**
+ * One way for the replication agent to reach the migration source: a port, short host names, and what the user must set
+ * up for it.
+ */
 interface SourceRoute {
   readonly port: number;
   readonly names: readonly string[];
   readonly notes: readonly MigrationNote[];
 }
 
-/** The hosts and port that reach the migration source through a headless Service: the Pods' DNS names if it provides them, or else its own name. */
+/**
+ * The hosts and port that reach the migration source through a headless Service: the Pods' DNS names if it provides
+ * them, or else its own name.
+ */
 function headlessRoute(installation: SourceInstallation, settings: SourceEtcdSettings, service: Service): SourceRoute {
   const name = metadataNameOf(service);
   return {
@@ -198,8 +216,8 @@ export function routesToEachMember(
 }
 
 /**
- * Chooses `spec.standby.endpoints.urls`: the first addresses of the migration source that its certificate covers, or else a guess with a note.
- * `isCertified`: whether that certificate covers a host name.
+ * Chooses `spec.standby.endpoints.urls`: the first addresses of the migration source that its certificate covers, or
+ * else a guess with a note. `isCertified`: whether that certificate covers a host name.
  */
 export function sourceURLsOf(
   installation: SourceInstallation,

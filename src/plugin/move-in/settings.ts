@@ -1,4 +1,5 @@
-// The settings with which the source members start, from wherever they stand: flags, a script, variables or a file. Pure.
+// The settings with which the source members start, from wherever they stand: flags, a script, variables or a file.
+// Pure.
 import { parseDocument } from 'yaml';
 import { quoteIfUnusual } from '../../values/sentence.ts';
 import {
@@ -80,7 +81,10 @@ const variablesOfEnvCommand = ([program = '', ...rest]: readonly string[]) =>
 /** Matches the etcd flags whose next word is certainly their value. After a boolean flag, it can be more flags. */
 const takesValue = /^-[^=]*(name|urls|dir|file|initial-cluster|state|token)$/;
 
-/** A note on the flags that differ between the branches of a start script, except those that tell a first start from a later one. */
+/**
+ * A note on the flags that differ between the branches of a start script, except those that tell a first start from a
+ * later one.
+ */
 function branchNotes(commands: Script['commands']): readonly MigrationNote[] {
   const starts = commands
     .map((words) => new Map(flagsOfCommand(words)))
@@ -96,7 +100,10 @@ function branchNotes(commands: Script['commands']): readonly MigrationNote[] {
   );
 }
 
-/** A migration note if the source's etcd can get flags that the plugin cannot see: from a program of the image, a sourced file, or a shell expansion. */
+/**
+ * A migration note if the source's etcd can get flags that the plugin cannot see: from a program of the image, a
+ * sourced file, or a shell expansion.
+ */
 function commandNotes(commands: Script['commands']): readonly MigrationNote[] {
   const starts = commands.filter((words) => words.length === 0 || startsEtcd(words));
   const isUnexpanded = (word: string, index: number, words: readonly string[]) =>
@@ -115,7 +122,10 @@ const expandKubeVariables = (text: string, variables: ShellVariables): string =>
     name === undefined ? '$' : (variables.get(name) ?? whole),
   );
 
-/** Resolves the environment variables of a container in the migration source's first Pod, and the Secret or ConfigMap key that each comes from. */
+/**
+ * Resolves the environment variables of a container in the migration source's first Pod, and the Secret or ConfigMap
+ * key that each comes from.
+ */
 function environmentOf(installation: SourceInstallation, container: Container) {
   const [pod = ''] = statefulSetPodNames(installation.set);
   const fields = new Map([
@@ -197,7 +207,10 @@ const flagsOfVariables = (variables: ShellVariables): (readonly [string, string]
 /** Whether a word of a command line is the program `etcd`, with or without a path. */
 const isEtcdProgram = (word: string): boolean => /^(\S*\/)?etcd$/.test(word);
 
-/** Whether a command line starts etcd: it names the program, or begins with a flag, which goes to the entrypoint of the image. */
+/**
+ * Whether a command line starts etcd: it names the program, or begins with a flag, which goes to the entrypoint of the
+ * image.
+ */
 const startsEtcd = (words: readonly string[]): boolean =>
   words.some(isEtcdProgram) || words[0]?.startsWith('-') === true;
 
@@ -215,8 +228,8 @@ function flagsOfCommand(words: readonly string[]): (readonly [string, string])[]
 }
 
 /**
- * The flags with the config file applied. With --config-file, etcd ignores all other flags and variables. Bitnami's image and etcd-druid find their file
- * without this flag.
+ * The flags with the config file applied. With --config-file, etcd ignores all other flags and variables. Bitnami's
+ * image and etcd-druid find their file without this flag.
  */
 function applyConfigFile(installation: SourceInstallation, container: Container, given: SourceEtcdSettings['flags']) {
   const path = given.get('config-file');
@@ -248,7 +261,10 @@ function flagsOfFile(text: string | undefined): SourceEtcdSettings['flags'] | un
   return new Map(all.filter(([, value]) => value !== ''));
 }
 
-/** The keys of one section of a config file as flags. Commas join the values of a list, or of a map such as etcd-druid's URLs by member. */
+/**
+ * The keys of one section of a config file as flags. Commas join the values of a list, or of a map such as etcd-druid's
+ * URLs by member.
+ */
 const flagsOfSection = (section: unknown, flagOf: (key: string) => string): (readonly [string, string])[] =>
   Object.entries(Object(section)).map(([key, value]) => {
     const parts: unknown[] = typeof value === 'object' ? Object.values(value ?? {}).flat() : [value];
@@ -278,14 +294,20 @@ interface Listener {
   readonly port: number;
 }
 
-/** The scheme and port of each URL in a flag of the migration source, without URLs that only the member's own Pod can reach. */
+/**
+ * The scheme and port of each URL in a flag of the migration source, without URLs that only the member's own Pod can
+ * reach.
+ */
 export const listenersOf = (settings: SourceEtcdSettings, flag: string): readonly Listener[] =>
   remoteURLsOf(settings, flag).flatMap((url) => {
     const [, scheme, port] = /^(https?):\/\/.*:(\d+)\/?$/.exec(url) ?? [];
     return scheme === undefined ? [] : [{ scheme, port: Number(port) }];
   });
 
-/** The port on which the source serves clients, and its scheme: https if it has both. Of several ports, the first with the advertised scheme. */
+/**
+ * The port on which the source serves clients, and its scheme: https if it has both. Of several ports, the first with
+ * the advertised scheme.
+ */
 export function clientListener(settings: SourceEtcdSettings): Listener {
   const all = listenersOf(settings, 'listen-client-urls');
   const [advertised] = listenersOf(settings, 'advertise-client-urls');

@@ -20,7 +20,10 @@ export function splitCommands(script: string): readonly (readonly string[])[] {
   return commands.filter((words) => words.length > 0);
 }
 
-/** Evaluates one word of a shell script: removes quotes, and expands known variables. Unknown variables and command substitutions stay as they are. */
+/**
+ * Evaluates one word of a shell script: removes quotes, and expands known variables. Unknown variables and command
+ * substitutions stay as they are.
+ */
 export const evaluateShellWord = (word: string, variables: ShellVariables): string =>
   word.replaceAll(new RegExp(String.raw`${wordPartPattern}|\$\w+`, 'g'), (text) => {
     if (text.startsWith("'")) return text.slice(1, -1);

@@ -1,4 +1,5 @@
-// Version, volumes and limits of the new cluster: what applications can do with the source, they can do with the new one. Pure.
+// Version, volumes and limits of the new cluster: what applications can do with the source, they can do with the new
+// one. Pure.
 import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
 import { volumeForQuota } from '../../etcd/arguments.ts';
 import { minorOf, minors, unsupportedVersionMessage } from '../../etcd/versions.ts';
@@ -37,7 +38,10 @@ export function targetVersionFor(
   return { spec: { version }, notes: noteIf(version !== old, 'Differs', `etcd ${old} becomes ${version}.`) };
 }
 
-/** Reads an etcd flag of the migration source as a whole number within limits. An invalid value gives a migration note, which does not quote it. */
+/**
+ * Reads an etcd flag of the migration source as a whole number within limits. An invalid value gives a migration note,
+ * which does not quote it.
+ */
 function parseNumberFlag(
   { flags }: SourceEtcdSettings,
   flag: string,
@@ -51,7 +55,10 @@ function parseNumberFlag(
   return { value: fits ? value : undefined, notes: noteIf(text !== undefined && !fits, 'Unknown', note) };
 }
 
-/** The volume size and the quota of the new cluster. A standby with a smaller quota would run out of space where the source does not. */
+/**
+ * The volume size and the quota of the new cluster. A standby with a smaller quota would run out of space where the
+ * source does not.
+ */
 export function storageAndQuotaFor(installation: SourceInstallation, settings: SourceEtcdSettings) {
   const flag = parseNumberFlag(settings, 'quota-backend-bytes', [0, 1024 ** 4], 'etcd.backendQuota');
   const answered = metricValue(installation.metrics, 'etcd_server_quota_backend_bytes') ?? Number.NaN;
@@ -95,7 +102,10 @@ type Compaction = EtcdClusterSpec['etcd']['autoCompaction'];
 /** The most revisions that auto-compaction in the spec can keep: the largest int32. */
 const maxRevisions = 2 ** 31 - 1;
 
-/** The source's auto-compaction, or none at all: the default of the operator would delete revisions that an application possibly reads. */
+/**
+ * The source's auto-compaction, or none at all: the default of the operator would delete revisions that an application
+ * possibly reads.
+ */
 export function compactionOf({ flags }: SourceEtcdSettings): SpecWithNotes<Compaction> {
   const retention = flags.get('auto-compaction-retention')?.trim() ?? '0';
   const isNever = /^(0+[hms]?)+$/.test(retention);
@@ -161,8 +171,8 @@ export function etcdLimitsOf(settings: SourceEtcdSettings) {
 }
 
 /**
- * Carries the migration source's non-default heartbeat interval and election timeout over to the spec: raised ones suggest a slow network or slow disks.
- * Drops both if the timeout is shorter than five heartbeats.
+ * Carries the migration source's non-default heartbeat interval and election timeout over to the spec: raised ones
+ * suggest a slow network or slow disks. Drops both if the timeout is shorter than five heartbeats.
  */
 function raftTimersOf(settings: SourceEtcdSettings) {
   const heartbeat = parseNumberFlag(settings, 'heartbeat-interval', [10, 10_000], 'etcd.heartbeatInterval');
@@ -175,7 +185,8 @@ function raftTimersOf(settings: SourceEtcdSettings) {
 }
 
 /**
- * Copies the migration source's resources and scheduling settings. Of the affinities only node affinity is kept: the others name labels of the source's Pods.
+ * Copies the migration source's resources and scheduling settings. Of the affinities only node affinity is kept: the
+ * others name labels of the source's Pods.
  */
 export function placementOf({ set }: SourceInstallation, { container: { resources = {} } }: SourceEtcdSettings) {
   const { nodeSelector, tolerations, priorityClassName, affinity: { nodeAffinity } = {} } = podTemplateSpecOf(set);

@@ -1,5 +1,6 @@
 /**
- * The CRD on a real kube-apiserver: what can't be taken back is refused in one edit and in two, and the status keeps what it latched.
+ * The CRD on a real kube-apiserver: what can't be taken back is refused in one edit and in two, and the status keeps
+ * what it latched.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

@@ -1,6 +1,6 @@
 /**
- * The CRD of operations on a real kube-apiserver: what is taken, what is refused with which sentence, and that what was asked for, and
- * what was done, can't be changed.
+ * The CRD of operations on a real kube-apiserver: what is taken, what is refused with which sentence, and that what was
+ * asked for, and what was done, can't be changed.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * The CRD of schedules on a real kube-apiserver: what is taken, with which defaults, and what is refused with which sentence.
+ * The CRD of schedules on a real kube-apiserver: what is taken, with which defaults, and what is refused with which
+ * sentence.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

@@ -1,6 +1,6 @@
 /**
- * The CRD of snapshots on a real kube-apiserver: what is taken, what is refused with which sentence, and that a complete snapshot stays
- * complete.
+ * The CRD of snapshots on a real kube-apiserver: what is taken, what is refused with which sentence, and that a
+ * complete snapshot stays complete.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

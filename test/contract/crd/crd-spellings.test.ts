@@ -1,5 +1,6 @@
 /**
- * Values as people type them, on a real kube-apiserver: the operator understands what is stored, and one sentence refuses the rest.
+ * Values as people type them, on a real kube-apiserver: the operator understands what is stored, and one sentence
+ * refuses the rest.
  *
  * @level extended
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * The CRD on a real kube-apiserver: it is taken with all its rules, fills in the defaults, and refuses every bad input with its sentence.
+ * The CRD on a real kube-apiserver: it is taken with all its rules, fills in the defaults, and refuses every bad input
+ * with its sentence.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * The admission policy on a real kube-apiserver: a protected cluster can't be deleted, in words that say how it can, and everything else can.
+ * The admission policy on a real kube-apiserver: a protected cluster can't be deleted, in words that say how it can,
+ * and everything else can.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

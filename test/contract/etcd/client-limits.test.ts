@@ -39,8 +39,9 @@ test.concurrent(
   async () => {
     await using member = await SingleMemberSite.of(debianPatroni.guide);
     await using patroni = await debianPatroni.start(member, secretOf(debianPatroni.user));
-    // Restarts until Patroni demotes, which depends on a race between its threads. The one that fills its cache logs in again when its token is invalid.
-    // The one that renews its lease does not recognize that error, and gives up the leader lock.
+    // Restarts until Patroni demotes, which depends on a race between its threads. The one that fills its cache logs in
+    // again when its token is invalid. The one that renews its lease does not recognize that error, and gives up the
+    // leader lock.
     for (let restarts = 0; restarts < maxRestarts; restarts++) {
       await waitUntilWorking(patroni, 'before a restart');
       await member.restart();

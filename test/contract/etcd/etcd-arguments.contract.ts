@@ -1,4 +1,5 @@
-// The arguments of each minor, with every typed option and every renamed one, start a real etcd; so a wrong name can't go unseen.
+// The arguments of each minor, with every typed option and every renamed one, start a real etcd; so a wrong name can't
+// go unseen.
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { probesFor, type EtcdOptions } from '../../../src/etcd/arguments.ts';
 import { allowedHostFromArgs } from '../../../src/etcd/endpoint.ts';

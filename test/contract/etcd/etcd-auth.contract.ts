@@ -1,4 +1,5 @@
-// Users, roles and authentication, as the operator changes them: one suite for the fake and for every minor. The tests tell one story.
+// Users, roles and authentication, as the operator changes them: one suite for the fake and for every minor. The tests
+// tell one story.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { fenceRolePrefix, rangeOfPrefix, type AuthEntry } from '../../../src/etcd/auth.ts';

@@ -1,5 +1,6 @@
 /**
- * What etcd does when certificates change, end, or come from a CA that a member does not trust. The rules about certificates rely on this.
+ * What etcd does when certificates change, end, or come from a CA that a member does not trust. The rules about
+ * certificates rely on this.
  *
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7

@@ -1,5 +1,6 @@
 /**
- * Files of other issuers in real etcd. What the operator writes of them serves etcdctl and the operator. What it refuses would fail.
+ * Files of other issuers in real etcd. What the operator writes of them serves etcdctl and the operator. What it
+ * refuses would fail.
  *
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7

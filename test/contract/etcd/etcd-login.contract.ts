@@ -1,4 +1,5 @@
-// Members that ask for no certificate, and a client that logs in with a password: one suite for every minor. The tests tell one story.
+// Members that ask for no certificate, and a client that logs in with a password: one suite for every minor. The tests
+// tell one story.
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 /**
- * Operator, recorder and feeder against a cluster in mid-upgrade from an early patch of 3.4. Each caller talks to the upgraded member, and
- * the old members must survive. Needs micromamba.
+ * Operator, recorder and feeder against a cluster in mid-upgrade from an early patch of 3.4. Each caller talks to the
+ * upgraded member, and the old members must survive. Needs micromamba.
  *
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6

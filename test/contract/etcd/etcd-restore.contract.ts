@@ -1,4 +1,5 @@
-// A snapshot of a real member comes back: through a store, the agent and etcd's own tool, into a member that starts alone.
+// A snapshot of a real member comes back: through a store, the agent and etcd's own tool, into a member that starts
+// alone.
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
-// Three members with users are killed under writes, and two of their disks are lost. What the third one had comes back: through the agent, an etcd
-// that starts alone on a copy, and etcd's own tool. The disk of the third one stays as it was.
+// Three members with users are killed under writes, and two of their disks are lost. What the third one had comes back:
+// through the agent, an etcd that starts alone on a copy, and etcd's own tool. The disk of the third one stays as it
+// was.
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';

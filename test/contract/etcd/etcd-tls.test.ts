@@ -1,5 +1,6 @@
 /**
- * Members go from http to https and back, one after another, as the operator does it: with our certificates and our arguments.
+ * Members go from http to https and back, one after another, as the operator does it: with our certificates and our
+ * arguments.
  *
  * @level extended
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7

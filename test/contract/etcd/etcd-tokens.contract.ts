@@ -1,4 +1,5 @@
-// A client has logged in, and the data of the cluster is replaced. Etcd must refuse its simple token: only then the client logs in again.
+// A client has logged in, and the data of the cluster is replaced. Etcd must refuse its simple token: only then the
+// client logs in again.
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -46,7 +47,8 @@ export function tokensContract(minor: Minor, open = () => realEtcd(minor)): void
     let env: RealTestEnv;
     let source: ManualHistory;
 
-    // The snapshot has the user root. Authentication is turned on later, because the test takes snapshots without a user.
+    // The snapshot has the user root. Authentication is turned on later, because the test takes snapshots without a
+    // user.
     beforeEach(async () => {
       env = await open();
       source = new ManualHistory(env, 'first');

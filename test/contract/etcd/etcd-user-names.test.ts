@@ -1,5 +1,6 @@
 /**
- * Which user etcd takes a certificate for: with a long or unusual common name, and without one. The Secrets of EtcdUsers rely on this.
+ * Which user etcd takes a certificate for: with a long or unusual common name, and without one. The Secrets of
+ * EtcdUsers rely on this.
  *
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7

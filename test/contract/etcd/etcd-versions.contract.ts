@@ -1,5 +1,5 @@
-// What the operator relies on where members run different versions: one suite for the fake and for real processes. Each test tells a story
-// of its own, with three members on the same disks throughout.
+// What the operator relies on where members run different versions: one suite for the fake and for real processes. Each
+// test tells a story of its own, with three members on the same disks throughout.
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { EtcdStatus } from '../../../src/etcd/etcd.ts';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';

@@ -1,4 +1,5 @@
-// What the operator relies on of etcd: one suite for the fake and for every minor. The tests tell one story, each goes on from the last.
+// What the operator relies on of etcd: one suite for the fake and for every minor. The tests tell one story, each goes
+// on from the last.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { containerEndOf } from '../../../src/controllers/cluster/observed/container.ts';
 import type { EtcdCode } from '../../../src/errors.ts';

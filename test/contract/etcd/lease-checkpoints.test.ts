@@ -1,5 +1,6 @@
 /**
- * Lease checkpoints, with the `extraArgs` of docs/maintenance.md. Etcd writes the first one after five minutes, so all minors wait side by side.
+ * Lease checkpoints, with the `extraArgs` of docs/maintenance.md. Etcd writes the first one after five minutes, so all
+ * minors wait side by side.
  *
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7

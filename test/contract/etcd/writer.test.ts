@@ -1,5 +1,6 @@
 /**
- * The recording writer, against real members that are killed under it; and that verify does object where something is wrong.
+ * The recording writer, against real members that are killed under it; and that verify does object where something is
+ * wrong.
  *
  * @level core
  * @builds writer, etcd-3.6

@@ -1,4 +1,5 @@
-// A moment of a history, and the plain file of another tool, come back: through the agent and the commands of the restore Pod, with a real etcd.
+// A moment of a history, and the plain file of another tool, come back: through the agent and the commands of the
+// restore Pod, with a real etcd.
 import { readFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';

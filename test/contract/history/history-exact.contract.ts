@@ -1,4 +1,5 @@
-// A copy that real etcd makes from a snapshot and the history has the same revisions, versions, leases and hash as the source.
+// A copy that real etcd makes from a snapshot and the history has the same revisions, versions, leases and hash as the
+// source.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { RecoveryTarget } from '../../../src/agent/history/restore-plan.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';

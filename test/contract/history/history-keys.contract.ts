@@ -1,4 +1,5 @@
-// Keys of a moment go back into a real etcd that others write to, from the history of a real recorder. Each test has its own prefix.
+// Keys of a moment go back into a real etcd that others write to, from the history of a real recorder. Each test has
+// its own prefix.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
@@ -36,7 +37,10 @@ async function putMany(recording: Recording, prefix: string, count: number, valu
   return revision;
 }
 
-/** `meanwhile` runs between each read of the agent and its write. Only the transaction of a write begins with a comparison. */
+/**
+ * `meanwhile` runs between each read of the agent and its write. Only the transaction of a write begins with a
+ * comparison.
+ */
 async function disturbed(recording: Recording, task: RestoreKeysTask, meanwhile: () => Promise<unknown>) {
   const tools = keysTools(recording);
   const range = new KeySelection(task.keys);

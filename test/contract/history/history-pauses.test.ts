@@ -1,5 +1,6 @@
 /**
- * A recorder stops its whole process while answers gather, but not during an upload, and not right after a call to the member.
+ * A recorder stops its whole process while answers gather, but not during an upload, and not right after a call to the
+ * member.
  *
  * @level core
  * @builds etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * Mass deletes, large values, many leases and a slow member, at a size for each run. `npm run bench -- --only large` has the figures.
+ * Mass deletes, large values, many leases and a slow member, at a size for each run. `npm run bench -- --only large`
+ * has the figures.
  *
  * @level extended
  * @builds etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * A history in each kind of bucket: recorded from a real member, continued after a restart, and replayed. The other tests use a volume.
+ * A history in each kind of bucket: recorded from a real member, continued after a restart, and replayed. The other
+ * tests use a volume.
  *
  * @level full
  * @builds etcd-3.6, versitygw, fake-gcs-server

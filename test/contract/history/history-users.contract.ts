@@ -1,4 +1,5 @@
-// The recorder beside a member with TLS and authentication. Users and roles belong to the history. The tests tell one story.
+// The recorder beside a member with TLS and authentication. Users and roles belong to the history. The tests tell one
+// story.
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';

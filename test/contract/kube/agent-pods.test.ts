@@ -1,5 +1,6 @@
 /**
- * The Pods beside the members on a real kube-apiserver, in a namespace whose policies demand a label, a name, probes and restricted security.
+ * The Pods beside the members on a real kube-apiserver, in a namespace whose policies demand a label, a name, probes
+ * and restricted security.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * A real kube-apiserver refuses requests for a moment when it starts. The operator takes none of these for a missing permission.
+ * A real kube-apiserver refuses requests for a moment when it starts. The operator takes none of these for a missing
+ * permission.
  *
  * @level full
  * @builds kubernetes, etcd-3.6

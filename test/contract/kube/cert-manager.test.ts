@@ -1,6 +1,6 @@
 /**
- * cert-manager itself issues the certificate of the members: for a new cluster, again later, and from another CA. Only the clock of the
- * operator is not real: applications get ten minutes to read a new CA.
+ * cert-manager itself issues the certificate of the members: for a new cluster, again later, and from another CA. Only
+ * the clock of the operator is not real: applications get ten minutes to read a new CA.
  *
  * @level full
  * @builds kubernetes, etcd-3.6, cert-manager

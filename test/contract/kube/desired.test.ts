@@ -1,6 +1,6 @@
 /**
- * A real kube-apiserver takes what is made for a cluster, in a namespace that enforces the restricted Pod Security level, and what
- * it answers counts as desired: no apply follows an apply.
+ * A real kube-apiserver takes what is made for a cluster, in a namespace that enforces the restricted Pod Security
+ * level, and what it answers counts as desired: no apply follows an apply.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

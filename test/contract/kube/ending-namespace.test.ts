@@ -1,6 +1,6 @@
 /**
- * The operator as a process, and a namespace that a real kube-apiserver deletes. No controller manager runs, so the namespace stays in that
- * state, and the test deletes its objects.
+ * The operator as a process, and a namespace that a real kube-apiserver deletes. No controller manager runs, so the
+ * namespace stays in that state, and the test deletes its objects.
  *
  * @level full
  * @builds kubernetes, etcd-3.6

@@ -1,6 +1,7 @@
 /**
- * The bundled operator under its default memory limit, on a real kube-apiserver. The namespace `default` gets 2,000 objects of each of eleven
- * kinds, each with 250 kB of annotations. The operator stays alive, refuses what exceeds a limit, and repairs a cluster in another namespace.
+ * The bundled operator under its default memory limit, on a real kube-apiserver. The namespace `default` gets 2,000
+ * objects of each of eleven kinds, each with 250 kB of annotations. The operator stays alive, refuses what exceeds a
+ * limit, and repairs a cluster in another namespace.
  *
  * @level full
  * @builds kubernetes, etcd-3.6
@@ -29,7 +30,10 @@ import { expandPlaceholders, createFloodObjects } from '../../support/environmen
 import { memoryLimit, type MemoryLimit } from '../../support/environments/memory-limit.ts';
 import { rawApi } from '../../support/environments/raw-api.ts';
 
-/** The deadline of each wait. The operator reads 5.5 GB when it starts: that takes 6 minutes of a slow core, which other test files share. */
+/**
+ * The deadline of each wait. The operator reads 5.5 GB when it starts: that takes 6 minutes of a slow core, which other
+ * test files share.
+ */
 const deadlineSeconds = 1_800;
 jest.setTimeout(2 * deadlineSeconds * 1000);
 

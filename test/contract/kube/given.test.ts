@@ -1,6 +1,6 @@
 /**
- * What the spec gives claims and the client Service, on a real kube-apiserver: every change is taken, what is taken out of the spec goes,
- * what others wrote stays, and no latch is lost.
+ * What the spec gives claims and the client Service, on a real kube-apiserver: every change is taken, what is taken out
+ * of the spec goes, what others wrote stays, and no latch is lost.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

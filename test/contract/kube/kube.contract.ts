@@ -1,5 +1,6 @@
-// What the operator relies on in an apiserver, one sentence a case. Run against FakeKube and against a real kube-apiserver,
-// so that a test that trusts the fake trusts the truth. Nothing here needs a kubelet or a controller manager.
+// What the operator relies on in an apiserver, one sentence a case. Run against FakeKube and against a real
+// kube-apiserver, so that a test that trusts the fake trusts the truth. Nothing here needs a kubelet or a controller
+// manager.
 import { describe } from '@jest/globals';
 import { applyCases } from './client/apply.ts';
 import { cachedListCases } from './client/cached-lists.ts';

@@ -1,5 +1,6 @@
 /**
- * `spec.networkPolicy` on a real kube-apiserver: what the CRD refuses, and that the stored policy needs no second write.
+ * `spec.networkPolicy` on a real kube-apiserver: what the CRD refuses, and that the stored policy needs no second
+ * write.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * A real kube-apiserver keeps `pod.securityProfile` of `kubectl apply`, and accepts each kind of Pod with it under the level restricted.
+ * A real kube-apiserver keeps `pod.securityProfile` of `kubectl apply`, and accepts each kind of Pod with it under the
+ * level restricted.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * Where policies of others accept the Pods of members, a real kube-apiserver also accepts the Pods that check new images.
+ * Where policies of others accept the Pods of members, a real kube-apiserver also accepts the Pods that check new
+ * images.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

@@ -1,6 +1,7 @@
 /**
- * Replicas as processes on a real kube-apiserver, while their clusters are edited all the time: an upgrade from the first release, a
- * kill, a cut, and a rollback. Each replica reaches the server through a proxy of its own, which notes each write that it tries.
+ * Replicas as processes on a real kube-apiserver, while their clusters are edited all the time: an upgrade from the
+ * first release, a kill, a cut, and a rollback. Each replica reaches the server through a proxy of its own, which notes
+ * each write that it tries.
  *
  * @level full
  * @builds kubernetes, etcd-3.6

@@ -1,6 +1,6 @@
 /**
- * Two installations for all namespaces, as processes on a real kube-apiserver. The first begins when its CRDs are there. The second
- * changes nothing, and its /readyz names the first. A third one is the second release.
+ * Two installations for all namespaces, as processes on a real kube-apiserver. The first begins when its CRDs are
+ * there. The second changes nothing, and its /readyz names the first. A third one is the second release.
  *
  * @level extended
  * @builds kubernetes, etcd-3.6

@@ -1,6 +1,6 @@
 /**
- * The controller of EtcdUsers with its watches, at a real kube-apiserver that checks owner references, and with the role of the operator.
- * The test writes the status and the notes of the cluster. The tests tell one story.
+ * The controller of EtcdUsers with its watches, at a real kube-apiserver that checks owner references, and with the
+ * role of the operator. The test writes the status and the notes of the cluster. The tests tell one story.
  *
  * @level full
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * The alerts, as Prometheus evaluates them: over the metrics of clusters in many situations, each of which lasts for three hours.
+ * The alerts, as Prometheus evaluates them: over the metrics of clusters in many situations, each of which lasts for
+ * three hours.
  *
  * @level extended
  * @needs apt

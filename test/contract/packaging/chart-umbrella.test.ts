@@ -1,5 +1,6 @@
 /**
- * One Helm release with the operator and an EtcdCluster, on a real kube-apiserver. The test takes the place of the kubelet for the Job.
+ * One Helm release with the operator and an EtcdCluster, on a real kube-apiserver. The test takes the place of the
+ * kubelet for the Job.
  *
  * @level extended
  * @builds kubernetes, etcd-3.6, helm

@@ -1,5 +1,6 @@
 /**
- * The commands and the YAML in the documents, on a real kube-apiserver. No operator works there: the test reports what a command waits for.
+ * The commands and the YAML in the documents, on a real kube-apiserver. No operator works there: the test reports what
+ * a command waits for.
  *
  * @level extended
  * @builds kubernetes, etcd-3.6

@@ -1,6 +1,7 @@
 /**
- * The examples in docs/gitops.md with the controllers of Flux themselves: they install the chart, apply an EtcdCluster, and wait for both. The
- * test takes the place of all others: it downloads what Flux applies, and writes the status of the Deployment and of the EtcdCluster.
+ * The examples in docs/gitops.md with the controllers of Flux themselves: they install the chart, apply an EtcdCluster,
+ * and wait for both. The test takes the place of all others: it downloads what Flux applies, and writes the status of
+ * the Deployment and of the EtcdCluster.
  *
  * @level full
  * @builds kubernetes, etcd-3.6, flux

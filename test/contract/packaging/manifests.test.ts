@@ -1,6 +1,6 @@
 /**
- * manifests/ on a real kube-apiserver: everything is taken, the operator's Pod fits the restricted level, and its ServiceAccount
- * may do what it needs and nothing beyond.
+ * manifests/ on a real kube-apiserver: everything is taken, the operator's Pod fits the restricted level, and its
+ * ServiceAccount may do what it needs and nothing beyond.
  *
  * @level core
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * The npm package of the last commit, from a git URL and from a fresh clone. Each way installs all packages of the lockfile first.
+ * The npm package of the last commit, from a git URL and from a fresh clone. Each way installs all packages of the
+ * lockfile first.
  *
  * @level full
  */
@@ -15,7 +16,8 @@ import { operatorVersion } from '../../../src/version.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { npm } from '../../support/environments/npm.ts';
 
-// Each test installs and compiles the whole project, which takes five minutes on a slow machine beside the other contract tests.
+// Each test installs and compiles the whole project, which takes five minutes on a slow machine beside the other
+// contract tests.
 jest.setTimeout(900_000);
 
 const run = promisify(execFile);

@@ -1,5 +1,6 @@
 /**
- * The file of `npm pack`, installed outside of the checkout: what it brings, and both commands on a real kube-apiserver.
+ * The file of `npm pack`, installed outside of the checkout: what it brings, and both commands on a real
+ * kube-apiserver.
  *
  * @level extended
  * @builds kubernetes, etcd-3.6

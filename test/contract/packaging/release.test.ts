@@ -1,5 +1,6 @@
 /**
- * A release, pushed to a real registry: Helm and kubectl take what it makes, and the same sources give the same digests.
+ * A release, pushed to a real registry: Helm and kubectl take what it makes, and the same sources give the same
+ * digests.
  *
  * @level full
  * @builds kubernetes, etcd-3.6, helm, registry

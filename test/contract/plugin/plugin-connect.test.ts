@@ -1,5 +1,6 @@
 /**
- * What `kubectl etcdc connect` prints really works: each form writes a key to a real etcd and survives its restart, with Secrets from a real kube-apiserver.
+ * What `kubectl etcdc connect` prints really works: each form writes a key to a real etcd and survives its restart,
+ * with Secrets from a real kube-apiserver.
  *
  * @level full
  * @builds kubernetes, etcd-3.6, writer

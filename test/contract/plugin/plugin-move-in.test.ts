@@ -1,5 +1,6 @@
 /**
- * `kubectl etcdc move-in` and `switch` with a real kube-apiserver: the CRD accepts each manifest, and the printed commands work.
+ * `kubectl etcdc move-in` and `switch` with a real kube-apiserver: the CRD accepts each manifest, and the printed
+ * commands work.
  *
  * @level full
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * The operations that the plugin creates, and the files of `credentials`, with the real kubectl and a real kube-apiserver.
+ * The operations that the plugin creates, and the files of `credentials`, with the real kubectl and a real
+ * kube-apiserver.
  *
  * @level full
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * Text of tenants that a real kube-apiserver accepts, on its way through the plugin to the real kubectl and the terminal.
+ * Text of tenants that a real kube-apiserver accepts, on its way through the plugin to the real kubectl and the
+ * terminal.
  *
  * @level extended
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * `kubectl etcdc users`, `connect` and `report` with a real kube-apiserver: what each reader sees, and what the plugin says about the rest.
+ * `kubectl etcdc users`, `connect` and `report` with a real kube-apiserver: what each reader sees, and what the plugin
+ * says about the rest.
  *
  * @level full
  * @builds kubernetes, etcd-3.6

@@ -1,5 +1,6 @@
 /**
- * The kubectl plugin, from its sources, with the real kubectl and a real kube-apiserver: what it changes, and which rights it needs.
+ * The kubectl plugin, from its sources, with the real kubectl and a real kube-apiserver: what it changes, and which
+ * rights it needs.
  *
  * @level extended
  * @builds kubernetes, etcd-3.6

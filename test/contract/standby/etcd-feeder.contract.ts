@@ -1,4 +1,5 @@
-// The agent leads a restored member through the protocol that members speak among themselves. A new minor of etcd must pass this.
+// The agent leads a restored member through the protocol that members speak among themselves. A new minor of etcd must
+// pass this.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';

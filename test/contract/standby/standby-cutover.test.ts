@@ -34,7 +34,9 @@ async function sourceWith(move: Migration, minor: Minor, flags: Readonly<Record<
   return startStandaloneEtcd(minor, { args, variables: {} }, host);
 }
 
-/** The source has no other address than that of a load balancer, which admits no new connection while `/health` fails. */
+/**
+ * The source has no other address than that of a load balancer, which admits no new connection while `/health` fails.
+ */
 async function behindHealthCheck(minor: Minor) {
   const stack = new AsyncDisposableStack();
   const move = stack.use(await Migration.open({ from: minor, to: '3.6', copyTLS: { client: 'Allow' } }));

@@ -1,5 +1,6 @@
 /**
- * The feeder as a process between real members: kills in each phase, late orders, and sources that are not what they were.
+ * The feeder as a process between real members: kills in each phase, late orders, and sources that are not what they
+ * were.
  *
  * @level full
  * @builds etcd-3.6

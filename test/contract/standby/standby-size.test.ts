@@ -23,7 +23,10 @@ import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 const oneMiB = 'x'.repeat(2 ** 20);
 const halfMiB = oneMiB.slice(2 ** 19);
 
-/** Writes keys with this prefix over gRPC, which is much faster than the JSON gateway. By default, they make the source large. */
+/**
+ * Writes keys with this prefix over gRPC, which is much faster than the JSON gateway. By default, they make the source
+ * large.
+ */
 async function fill({ source }: Migration, prefix: string, count = 66, value = Buffer.from(oneMiB)): Promise<void> {
   const connection = new EtcdConnection(source, undefined);
   using _ = { [Symbol.dispose]: () => connection.client.close() };
@@ -112,7 +115,9 @@ async function fillAndMark(move: Migration): Promise<void> {
   await fill(move, 'first');
 }
 
-/** Flips a bit of the marked value in the database file. A running member has that file mapped, and serves the change. */
+/**
+ * Flips a bit of the marked value in the database file. A running member has that file mapped, and serves the change.
+ */
 async function flipBit({ env }: Migration, { name }: MemberSite): Promise<void> {
   const path = join(env.folder, name, 'member/snap/db');
   const bytes = await readFile(path);

@@ -1,5 +1,6 @@
 /**
- * The agent with a real server of S3, whose policy, lifecycle rules and outages come from a proxy. The member is a fake.
+ * The agent with a real server of S3, whose policy, lifecycle rules and outages come from a proxy. The member is a
+ * fake.
  *
  * @level core
  * @builds versitygw

@@ -1,5 +1,6 @@
 /**
- * The agent as a process, with a real member and a volume: it ends by itself, and the next attempt cleans up after a killed one.
+ * The agent as a process, with a real member and a volume: it ends by itself, and the next attempt cleans up after a
+ * killed one.
  *
  * @level extended
  * @builds etcd-3.6

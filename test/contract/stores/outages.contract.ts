@@ -1,4 +1,5 @@
-// What a store and the way to it can do to the agent: one suite for every kind that has a server. The faults come from a proxy in front of it.
+// What a store and the way to it can do to the agent: one suite for every kind that has a server. The faults come from
+// a proxy in front of it.
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import type { RetryPolicy } from '../../../src/stores/retry.ts';
 import type { Store } from '../../../src/stores/store.ts';

@@ -1,5 +1,6 @@
 /**
- * The recipe of docs/disaster-recovery.md: somebody overwrites and deletes all backups in a locked bucket, and rclone brings them back.
+ * The recipe of docs/disaster-recovery.md: somebody overwrites and deletes all backups in a locked bucket, and rclone
+ * brings them back.
  *
  * @level full
  * @needs apt

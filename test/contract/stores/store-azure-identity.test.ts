@@ -1,5 +1,6 @@
 /**
- * The cloud identities of Azure, and proxies. Azurite is the store. The services for tokens are on loopback, and give what the test says.
+ * The cloud identities of Azure, and proxies. Azurite is the store. The services for tokens are on loopback, and give
+ * what the test says.
  *
  * @level full
  */

@@ -1,5 +1,6 @@
 /**
- * The contracts of Store, kept by the client of Google Cloud Storage against a server with its API, with the cloud identity of a Pod.
+ * The contracts of Store, kept by the client of Google Cloud Storage against a server with its API, with the cloud
+ * identity of a Pod.
  *
  * @level extended
  * @builds fake-gcs-server

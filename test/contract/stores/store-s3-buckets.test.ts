@@ -1,5 +1,6 @@
 /**
- * Buckets that differ from the usual one: a proxy in front of a real server refuses what they refuse. They keep the contract of Store, too.
+ * Buckets that differ from the usual one: a proxy in front of a real server refuses what they refuse. They keep the
+ * contract of Store, too.
  *
  * @level extended
  * @builds versitygw

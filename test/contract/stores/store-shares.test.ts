@@ -1,5 +1,6 @@
 /**
- * Volumes that are no disk of the agent alone: shares that lack system calls, and shares of other users. The kernel gives the errors.
+ * Volumes that are no disk of the agent alone: shares that lack system calls, and shares of other users. The kernel
+ * gives the errors.
  *
  * @level extended
  * @needs root, go

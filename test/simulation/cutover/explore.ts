@@ -15,7 +15,10 @@ interface Counterexample extends Pick<RunSetup, 'faults'> {
   readonly violations: readonly string[];
 }
 
-/** Holds back each order and each change of the fence of the first attempt, in the network or in a feeder that is replaced meanwhile. */
+/**
+ * Holds back each order and each change of the fence of the first attempt, in the network or in a feeder that is
+ * replaced meanwhile.
+ */
 export async function exploreStaleCalls(
   initial: InitialState,
   scenario: Scenario,

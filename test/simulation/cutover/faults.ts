@@ -4,7 +4,10 @@ import type { FakeClock } from '../../support/fakes/clock.ts';
 
 export const instantFaults = ['feeder killed', 'Switch applied again'] as const;
 
-/** The node is that of the feeder. The operator replaces a feeder on such a node, so a stale one returns when the fault ends. */
+/**
+ * The node is that of the feeder. The operator replaces a feeder on such a node, so a stale one returns when the fault
+ * ends.
+ */
 export const lastingFaults = [
   'operator killed',
   'call delayed',
@@ -25,7 +28,10 @@ export interface Fault {
 /** Ends a fault whose phase never comes. Longer than each deadline of a cutover. */
 const maxFaultMs = 25_000;
 
-/** Further repetitions of a call in one phase are no injection points, because retries and the guard of the fence never end. */
+/**
+ * Further repetitions of a call in one phase are no injection points, because retries and the guard of the fence never
+ * end.
+ */
 const maxRepetitions = 4;
 
 export class FaultSchedule {

@@ -1,4 +1,5 @@
-// One run: the real controllers, a feeder for each feeder Pod, Kubernetes and a user work concurrently in virtual time, and faults hit them.
+// One run: the real controllers, a feeder for each feeder Pod, Kubernetes and a user work concurrently in virtual time,
+// and faults hit them.
 import type { FeederClient, FeederEndpoint } from '../../../src/agent/protocol/feeder-client.ts';
 import type { FeederService } from '../../../src/agent/standby/feeder-service.ts';
 import { etcdOperations } from '../../../src/crd/kinds.ts';
@@ -16,7 +17,10 @@ import { FeederProcess } from './process.ts';
 import { World, type InitialState, type RunSetup } from './world.ts';
 
 const tickMs = 2_000;
-/** How long a run goes on after its last fault: at least until a stale feeder has retried, and at most until the operator must have recovered. */
+/**
+ * How long a run goes on after its last fault: at least until a stale feeder has retried, and at most until the
+ * operator must have recovered.
+ */
 const afterFaultsMs = { min: 4_000, max: 120_000 };
 
 export async function createInitialState(): Promise<InitialState> {

@@ -1,5 +1,5 @@
-// The model of replication: the members get the revision of the source, and obey only the feeder with the highest number.
-// It compares no hashes and does not check the fence, so only the code of the cutover prevents a lost write.
+// The model of replication: the members get the revision of the source, and obey only the feeder with the highest
+// number. It compares no hashes and does not check the fence, so only the code of the cutover prevents a lost write.
 import type { ReplicationState, StandbyTarget } from '../../../src/agent/protocol/feed-task.ts';
 import { RetryableError } from '../../../src/agent/standby/errors.ts';
 import type { ReplicatorPort, SessionPort } from '../../../src/agent/standby/ports.ts';

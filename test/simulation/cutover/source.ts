@@ -1,4 +1,5 @@
-// The model of the source: a revision, alarms and roles. test/contract/standby/etcd-fence.contract.ts tests the fence against real etcd.
+// The model of the source: a revision, alarms and roles. test/contract/standby/etcd-fence.contract.ts tests the fence
+// against real etcd.
 import { create, fromJson, toJsonString, type JsonObject } from '@bufbuild/protobuf';
 import type { FenceTarget } from '../../../src/agent/history/fence.ts';
 import { EtcdError } from '../../../src/errors.ts';

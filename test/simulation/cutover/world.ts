@@ -48,7 +48,9 @@ export class World {
   readonly initial: FeederState;
   readonly source = new SimulatedSource();
   readonly sourceOutage = new Outage();
-  /** The members as one. `leader`: the highest feeder number that they have seen. `hasClients`: the Service has moved. */
+  /**
+   * The members as one. `leader`: the highest feeder number that they have seen. `hasClients`: the Service has moved.
+   */
   readonly standby = { revision: this.source.revision, leader: 0, isWritable: false, hasClients: false };
   readonly violations = new Set<string>();
   readonly #inject: (kind: Fault['kind'], ended: Promise<void>) => unknown;
@@ -78,8 +80,8 @@ export class World {
   }
 
   /**
-   * One call over the network, and an injection point if it has a name. `depart` waits or throws if the caller cannot send. A delayed call still takes
-   * effect after its caller has given up or died.
+   * One call over the network, and an injection point if it has a name. `depart` waits or throws if the caller cannot
+   * send. A delayed call still takes effect after its caller has given up or died.
    */
   async call<T>(name: string | undefined, depart: () => unknown, effect: () => T | Promise<T>): Promise<T> {
     await depart();

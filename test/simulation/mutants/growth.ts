@@ -35,13 +35,18 @@ const nobodyLags = distortAnswers(({ raftIndex }) => ({ raftAppliedIndex: raftIn
 
 const ticketsAreVoided = distortMembers((m) => (m.ticket ? { ...m, ticket: { ...m.ticket, voided: true } } : m));
 
-/** Takes the steps only at a boundary: where the healthy voters are `spare` more than the quorum with one more voter. */
+/**
+ * Takes the steps only at a boundary: where the healthy voters are `spare` more than the quorum with one more voter.
+ */
 const withSpare =
   (spare: number, steps: StepFactory): StepFactory =>
   (o) =>
     healthyVoters(o).length - quorumSize(voterCount(o) + 1) === spare ? steps(o) : [];
 
-/** Removes the learner, with the latch that lets the operator delete its PVC, and only once the previous one is gone: so the same state recurs. */
+/**
+ * Removes the learner, with the latch that lets the operator delete its PVC, and only once the previous one is gone: so
+ * the same state recurs.
+ */
 const giveUpLearner: StepFactory = (o) => {
   const { name = '', claim } = o.members.find(isLearner) ?? {};
   if (claim === undefined || o.members.some(({ latch }) => latch.removed !== undefined)) return [];

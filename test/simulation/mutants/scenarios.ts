@@ -1,4 +1,5 @@
-// The scenarios in which mutants run: enough initial states to detect each, and few enough to explore once for every mutant.
+// The scenarios in which mutants run: enough initial states to detect each, and few enough to explore once for every
+// mutant.
 import {
   bootstrapStates,
   coldStartStates,

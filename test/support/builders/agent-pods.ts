@@ -16,7 +16,10 @@ import { at, SnapshotTestEnv, SnapshotControllerHarness, storedAnswer } from '..
 /** The namespace and name of the test EtcdCluster `shop`. */
 export const clusterRef = { ...at, name: 'shop' };
 
-/** Sets up a fake Kubernetes with an EtcdCluster of this spec, and a snapshot controller. `pullSecrets` are those of the operator's Pod. */
+/**
+ * Sets up a fake Kubernetes with an EtcdCluster of this spec, and a snapshot controller. `pullSecrets` are those of the
+ * operator's Pod.
+ */
 export async function operatorWith(spec: SpecChanges = {}, pullSecrets: readonly string[] = []) {
   const env = new SnapshotTestEnv();
   await env.createSurroundings();
@@ -75,7 +78,9 @@ export const podKinds = [...snapshotPodKinds, ...memberPodKinds];
 /** A kind of auxiliary Pod of the operator, such as snapshot, restore or image check. */
 export type PodKind = (typeof podKinds)[number];
 
-/** Builds the auxiliary Pod of this kind, such as snapshot or restore, as the operator creates it for a cluster spec. */
+/**
+ * Builds the auxiliary Pod of this kind, such as snapshot or restore, as the operator creates it for a cluster spec.
+ */
 export async function podFor(kind: PodKind, spec?: SpecChanges, pullSecrets?: readonly string[]): Promise<Pod> {
   const working = await operatorWith(spec, pullSecrets);
   const ofSnapshot = snapshotPodKinds.find((each) => each === kind);

@@ -87,7 +87,9 @@ const sha256 = sequence(objectIdentifier('2.16.840.1.101.3.4.2.1'), der(0x05));
 /** The DER AlgorithmIdentifier of the RSA-PSS mask generation function: MGF1 with SHA-256. */
 const pssMaskAlgorithm = sequence(objectIdentifier('1.2.840.113549.1.1.8'), sha256);
 
-/** The DER algorithm identifier and signing options for a test certificate: ECDSA, or RSA-PSS if a salt length is given. */
+/**
+ * The DER algorithm identifier and signing options for a test certificate: ECDSA, or RSA-PSS if a salt length is given.
+ */
 function signatureAlgorithm(hash: keyof typeof algorithms, { saltLength }: CertificateOptions) {
   if (saltLength === undefined) return { algorithm: sequence(objectIdentifier(algorithms[hash])), options: {} };
   const parameters = sequence(der(0xa0, sha256), der(0xa1, pssMaskAlgorithm), der(0xa2, der(0x02, [saltLength])));
@@ -95,7 +97,10 @@ function signatureAlgorithm(hash: keyof typeof algorithms, { saltLength }: Certi
   return { algorithm: sequence(objectIdentifier('1.2.840.113549.1.1.10'), parameters), options };
 }
 
-/** Builds and signs an X.509 test certificate directly in DER, so that it can have flaws that libraries refuse to produce. */
+/**
+ * Builds and signs an X.509 test certificate directly in DER, so that it can have flaws that libraries refuse to
+ * produce.
+ */
 export function buildCertificate(name: string, wishes: CertificateOptions): BuiltCertificate {
   const usual = { subject: commonName(name), keys: ecKeyPair('P-256'), extensions: [], serial: [1, ...randomBytes(8)] };
   const { subject, keys, extensions, serial, hash = 'sha256', days = [-2, 90] } = { ...usual, ...wishes };

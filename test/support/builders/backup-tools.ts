@@ -20,7 +20,10 @@ type RestoredObject<T extends BackedUpObject> = { readonly metadata: ObjectMeta;
 /** A function that simulates how a backup tool such as Velero restores a saved Kubernetes object. */
 export type BackupTool = <T extends BackedUpObject>(saved: T, changes?: ObjectMeta) => RestoredObject<T>;
 
-/** Simulates a backup tool that restores an object with only its name, spec, labels and annotations, and adds no metadata of its own. */
+/**
+ * Simulates a backup tool that restores an object with only its name, spec, labels and annotations, and adds no
+ * metadata of its own.
+ */
 export const plainTool: BackupTool = ({ metadata, spec }, changes) => {
   const { namespace = '', name = '', labels = {}, annotations = {} } = metadata ?? {};
   return { metadata: { namespace, name, labels, annotations, ...changes }, spec };
@@ -36,7 +39,10 @@ export const velero: BackupTool = (saved, changes) => {
   return plainTool(saved, { labels: { ...saved.metadata?.labels, ...own }, ...changes });
 };
 
-/** Simulates restoring an object with `kubectl get -o yaml | kubectl apply -f -`, which keeps the whole input in an annotation. */
+/**
+ * Simulates restoring an object with `kubectl get -o yaml | kubectl apply -f -`, which keeps the whole input in an
+ * annotation.
+ */
 export const kubectlApply: BackupTool = (saved, changes) => {
   const input = JSON.stringify({ ...saved, metadata: { ...saved.metadata, ...changes } });
   const notes = { ...saved.metadata?.annotations, 'kubectl.kubernetes.io/last-applied-configuration': input };

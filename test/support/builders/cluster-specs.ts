@@ -116,7 +116,9 @@ export const acceptedSpecs: readonly { readonly title: string; readonly spec: Ra
   },
 ];
 
-/** Test cases: EtcdCluster specs with quantities that are written without quotes. The API server keeps them as numbers. */
+/**
+ * Test cases: EtcdCluster specs with quantities that are written without quotes. The API server keeps them as numbers.
+ */
 export const numericQuantitySpecs: readonly RawSpec[] = [
   { resources: { requests: { cpu: 0.5, memory: 268435456 }, limits: { cpu: 2, memory: 1.5e9 } } },
   { storage: { size: 8589934592 }, etcd: { backendQuota: 4294967296, maxRequestSize: 1048576 } },
@@ -138,7 +140,10 @@ const refusedVersions: readonly RefusedSpec[] = [
   ...['3.5.22', '3.6.4', '3.7.2'].map((text) => refusedVersion(text, patchTooOldMessage(text))),
 ];
 
-/** Each place in an EtcdCluster spec that takes labels and annotations, as spec builders with the expected validation messages. */
+/**
+ * Each place in an EtcdCluster spec that takes labels and annotations, as spec builders with the expected validation
+ * messages.
+ */
 const metadataFields = [
   {
     labels: (labels: RawSpec) => ({ inheritedMetadata: { labels } }),
@@ -333,7 +338,10 @@ export const refusedSpecs: readonly RefusedSpec[] = [
   ...refusedUsers,
 ];
 
-/** Test cases: invalid EtcdCluster specs that pass the rules of the CRD, and that only the operator's own validation rejects. */
+/**
+ * Test cases: invalid EtcdCluster specs that pass the rules of the CRD, and that only the operator's own validation
+ * rejects.
+ */
 export const onlyRefusedByOperator: readonly RefusedSpec[] = [
   {
     title: 'a range with only April 31',

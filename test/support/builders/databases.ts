@@ -1,5 +1,5 @@
-// Snapshots of real members, with the digest at the end. Each has 243 revisions with 150 compacted, large values, and the alarms NOSPACE and
-// CORRUPT. From 3.6 on a downgrade was enabled.
+// Snapshots of real members, with the digest at the end. Each has 243 revisions with 150 compacted, large values, and
+// the alarms NOSPACE and CORRUPT. From 3.6 on a downgrade was enabled.
 import { readFileSync } from 'node:fs';
 import { zstdDecompressSync } from 'node:zlib';
 

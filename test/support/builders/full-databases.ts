@@ -8,7 +8,10 @@ export const GiB = 1024 ** 3;
 /** The etcd backend quota of the test members, in bytes. */
 const quota = 4 * GiB;
 
-/** Fixture modifier: a running member whose database size (`file`) and size in use (`used`) are these fractions of a 4 GiB quota. */
+/**
+ * Fixture modifier: a running member whose database size (`file`) and size in use (`used`) are these fractions of a
+ * 4 GiB quota.
+ */
 export const filled = (file: number, used: number, more: Parameters<typeof running>[0] = {}): MemberModifier =>
   running({
     quota,

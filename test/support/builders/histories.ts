@@ -1,4 +1,5 @@
-// Histories in a store in memory, written by the code of the recorder, with snapshots that have a manifest and no real data.
+// Histories in a store in memory, written by the code of the recorder, with snapshots that have a manifest and no real
+// data.
 import { SegmentChain, type SegmentBatch } from '../../../src/agent/history/chain.ts';
 import type { HistoryEntry } from '../../../src/agent/history/entry.ts';
 import type { Generation } from '../../../src/agent/history/names.ts';
@@ -23,7 +24,10 @@ export async function flattenBatches<T>(batches: AsyncIterable<readonly T[]>): P
   return all.flat();
 }
 
-/** Builds a backup history of snapshots and transaction segments in an in-memory store, for tests of point-in-time recovery. */
+/**
+ * Builds a backup history of snapshots and transaction segments in an in-memory store, for tests of point-in-time
+ * recovery.
+ */
 export class HistoryBuilder {
   readonly store = new MemoryStore();
   readonly catalog = new HistoryCatalog(this.store, task.destination, task.cluster);

@@ -1,4 +1,5 @@
-// A Kubernetes for the plugin, in which each free text is hostile. Only what the API server validates is ordinary: names of objects, times, enums.
+// A Kubernetes for the plugin, in which each free text is hostile. Only what the API server validates is ordinary:
+// names of objects, times, enums.
 import { apiVersion } from '../../../src/crd/kinds.ts';
 import { CliError, Kubectl } from '../../../src/plugin/kubectl.ts';
 import { defaulted } from './cluster-specs.ts';
@@ -6,7 +7,10 @@ import { installation } from '../move-in/installations.ts';
 import { keyChangesStatus, restoreKeysOutcome } from './outcomes.ts';
 import { tenantsReport } from './usage.ts';
 
-/** A test string with a leading `--`, quotes, terminal escapes and line breaks that forge output, also between backticks, where a line is not wrapped. */
+/**
+ * A test string with a leading `--`, quotes, terminal escapes and line breaks that forge output, also between
+ * backticks, where a line is not wrapped.
+ */
 export const hostileText = '--a=;\'"\u001B[31m\u009B\u202E\nFORGED\u0085FORGED\u2028FORGED\rFORGED `a\nFORGED`';
 
 /** The fixed timestamp in the fake objects for the kubectl plugin's escaping tests. */
@@ -129,7 +133,10 @@ const finishedAgent = {
   status: { containerStatuses: [{ name: 'agent', state: { terminated } }] },
 };
 
-/** A fake kubectl that records its calls and returns objects full of hostile text, to test that the plugin escapes its output. */
+/**
+ * A fake kubectl that records its calls and returns objects full of hostile text, to test that the plugin escapes its
+ * output.
+ */
 export class HostileKubectl extends Kubectl {
   readonly calls: (readonly string[])[] = [];
   readonly settings: HostileKubectlSettings;
@@ -142,7 +149,8 @@ export class HostileKubectl extends Kubectl {
 
   override async read(args: readonly string[]): Promise<string> {
     this.calls.push(args);
-    // Ends a command that has passed on this name. Otherwise `report` would write its archive into the working directory.
+    // Ends a command that has passed on this name. Otherwise `report` would write its archive into the working
+    // directory.
     if (args.includes('--all')) throw new CliError('kubectl has read a name as an option.');
     if (args.includes('pods')) return 'pod/shop-a\n';
     return JSON.stringify(args.includes('leases') ? this.#lease(args) : this.#object(args));

@@ -1,4 +1,5 @@
-// Raw objects of the cluster `shop` as the API server answers them, for tests of how they are read and joined: each says only what differs.
+// Raw objects of the cluster `shop` as the API server answers them, for tests of how they are read and joined: each
+// says only what differs.
 import { memberLabels, peerURL, ticketName } from '../../../src/controllers/cluster/desired/names.ts';
 import type { KubeReads } from '../../../src/controllers/cluster/observe/kube.ts';
 import { latchAnnotations, type Latch } from '../../../src/controllers/cluster/observed/latch.ts';
@@ -89,7 +90,10 @@ export function ticket(short: string, metadata: MetaChanges = {}): ConfigMap {
   return { metadata: { ...meta, ownerReferences: [owner], ...metadata } };
 }
 
-/** Builds the Kubernetes objects that one reconcile reads: by default only the test EtcdCluster, without Pods, PVCs or Services. */
+/**
+ * Builds the Kubernetes objects that one reconcile reads: by default only the test EtcdCluster, without Pods, PVCs or
+ * Services.
+ */
 export const kubeReads = (changes: Partial<KubeReads> = {}, spec: SpecChanges = {}): KubeReads => ({
   cluster: { metadata: { ...cluster }, spec: exampleSpec(spec), status: { observedGeneration: 1, clusterID: 'c1' } },
   pods: [],

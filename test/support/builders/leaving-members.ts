@@ -38,7 +38,10 @@ export const downVoter = (short: string, ...modifiers: readonly MemberModifier[]
 export const connectedTo = (...shorts: readonly string[]): MemberModifier =>
   running({ activePeers: shorts.map((short) => `${short}1`) });
 
-/** Fixture modifier: sets a member's peer probe counts, by hex ID of each peer that it considers inactive. `shorts` are its active peers. */
+/**
+ * Fixture modifier: sets a member's peer probe counts, by hex ID of each peer that it considers inactive. `shorts` are
+ * its active peers.
+ */
 export const probing = (probes: Readonly<Record<string, number>>, ...shorts: readonly string[]): MemberModifier =>
   running({ activePeers: shorts.map((short) => `${short}1`), probes });
 
@@ -56,7 +59,9 @@ export const timerRunningFor =
     return { ...o, earlier: { ...before, since: { ...before.since, [timer]: now - ms } } };
   };
 
-/** Fixture modifier: sets the state of a member's Kubernetes node (`node-a` for a), by default Ready and not cordoned. */
+/**
+ * Fixture modifier: sets the state of a member's Kubernetes node (`node-a` for a), by default Ready and not cordoned.
+ */
 export const nodeIs =
   (short: string, changes: Partial<NodeFacts> = {}): Modifier =>
   (o) => ({

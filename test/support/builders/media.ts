@@ -26,7 +26,9 @@ const { pod: podHash } = podHashesOf(exampleSpec({ storage: { medium: 'Memory' }
 export const memoryVoter = (short: string, ...more: readonly MemberModifier[]) =>
   diskVoter(short, inMemory(), pod({ podHash }), ...more);
 
-/** Builds an observed voter without Pod or PVC. Only its ticket ConfigMap is left, which can record its storage medium. */
+/**
+ * Builds an observed voter without Pod or PVC. Only its ticket ConfigMap is left, which can record its storage medium.
+ */
 export const ticketOnly = (short: string, medium?: 'Disk' | 'Memory') => {
   const m = diskVoter(short, noPod(), noClaim());
   return m.ticket === undefined || medium === undefined ? m : { ...m, ticket: { ...m.ticket, medium } };

@@ -45,7 +45,10 @@ export const bootstrapStatus = {
   storage: { medium: 'Disk', size: exampleSpec().storage.size },
 };
 
-/** Builds the observed state of a settled test cluster with three healthy voters a, b and c, of which a leads, and applies the modifiers. */
+/**
+ * Builds the observed state of a settled test cluster with three healthy voters a, b and c, of which a leads, and
+ * applies the modifiers.
+ */
 export function observed(...modifiers: readonly Modifier[]): Observed {
   const settled: Observed = {
     now,
@@ -89,7 +92,10 @@ export const members =
     membership: { known: true, members: all.flatMap(({ listed }) => (listed === undefined ? [] : [listed])) },
   });
 
-/** Fixture modifier: on each member's node, an image check Pod has confirmed the etcd versions that the member is still to run. */
+/**
+ * Fixture modifier: on each member's node, an image check Pod has confirmed the etcd versions that the member is still
+ * to run.
+ */
 export const imagesVerified: Modifier = (o) => ({
   ...o,
   members: o.members.map((m) => (upcomingVersions(o, m).length === 0 ? m : { ...m, imagePod: imagePodOf(o, m) })),
@@ -144,7 +150,10 @@ export const beforeBootstrap: Modifier = (o) => {
   return { ...rest, cluster: object, members: [], membership: { known: false, why: 'no member runs' }, services: [] };
 };
 
-/** Fixture modifier: the cluster is bootstrapping with these members. The names of the first members are recorded, but there is no cluster ID yet. */
+/**
+ * Fixture modifier: the cluster is bootstrapping with these members. The names of the first members are recorded, but
+ * there is no cluster ID yet.
+ */
 export const bootstrapping =
   (...all: readonly ObservedMember[]): Modifier =>
   (o) => {
@@ -174,7 +183,10 @@ export const previousLearnerLag =
 /** The hashes of the Pod spec and image that an up-to-date member of the test cluster has. */
 const examplePodHashes = podHashesOf(exampleSpec(), settings, '3.6.16');
 
-/** Builds an observed test member with a PVC and a Pod that is being created, still unknown to etcd, and applies the modifiers. */
+/**
+ * Builds an observed test member with a PVC and a Pod that is being created, still unknown to etcd, and applies the
+ * modifiers.
+ */
 export function member(short: string, ...modifiers: readonly MemberModifier[]): ObservedMember {
   const name = nameOf(short);
   const made: ObservedMember = {
@@ -234,7 +246,10 @@ export const published = (): MemberModifier => (m) =>
 /** The etcd member ID of a test member: `a1` for `shop-aaaaa`. */
 const idOf = (m: ObservedMember): string => `${m.name.at(-1) ?? ''}1`;
 
-/** Fixture modifier: gives the member the latch (PVC annotations) of a started member: cluster ID, member ID, start time and PVC UID. */
+/**
+ * Fixture modifier: gives the member the latch (PVC annotations) of a started member: cluster ID, member ID, start time
+ * and PVC UID.
+ */
 export const latched =
   (changes: Latch = {}): MemberModifier =>
   (m) => {
@@ -329,7 +344,10 @@ export const noClaim = (): MemberModifier => (m) => {
   return { ...rest, latch: {} };
 };
 
-/** Fixture modifier: the member keeps its data in memory and has no PVC. If it has no Pod either, both are confirmed to be gone. */
+/**
+ * Fixture modifier: the member keeps its data in memory and has no PVC. If it has no Pod either, both are confirmed to
+ * be gone.
+ */
 export const inMemory = (): MemberModifier => (m) => {
   const { claim: _, ...rest } = m;
   return m.pod === undefined ? { ...rest, latch: {}, claimGone: true, podGone: true } : pod({ medium: 'Memory' })(rest);
@@ -341,7 +359,10 @@ export const claim =
   (m) =>
     m.claim === undefined ? m : { ...m, claim: { ...m.claim, ...changes } };
 
-/** Fixture modifier: sets the member's ticket, the ConfigMap with its etcd start settings. `new` bootstraps a, b and c; `joins` lists these members. */
+/**
+ * Fixture modifier: sets the member's ticket, the ConfigMap with its etcd start settings. `new` bootstraps a, b and c;
+ * `joins` lists these members.
+ */
 export const ticket =
   (is: 'new' | 'voided' | 'none' | { readonly joins: readonly string[] }): MemberModifier =>
   (m) => {

@@ -1,4 +1,5 @@
-// Members on volumes of a size, for tables: 8Gi of the class `standard`, whose volumes may grow, where nothing else is said.
+// Members on volumes of a size, for tables: 8Gi of the class `standard`, whose volumes may grow, where nothing else is
+// said.
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import type { ClaimFacts } from '../../../src/controllers/cluster/observed/claim.ts';

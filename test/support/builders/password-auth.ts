@@ -19,7 +19,10 @@ export const operatorAuthEntries: readonly AuthEntry[] = [
   { kind: 'UserRole', user: operatorUser, role: 'root' },
 ];
 
-/** Fixture modifier: clients log in with a password alone. The operator's login Secret has version `uid/1`; `operator` is the version last set in etcd. */
+/**
+ * Fixture modifier: clients log in with a password alone. The operator's login Secret has version `uid/1`; `operator`
+ * is the version last set in etcd.
+ */
 export const passwordOnly =
   (operator: string, entries = operatorAuthEntries): Modifier =>
   (o) => ({

@@ -3,7 +3,9 @@ import type { RetainedObject } from '../../../src/controllers/cluster/observed/r
 import type { Latch } from '../../../src/controllers/cluster/observed/latch.ts';
 import { nameOf, withSpec, type Modifier } from './observed.ts';
 
-/** Builds the latch (durable facts in PVC annotations) of a member that has started in the etcd cluster with this ID. */
+/**
+ * Builds the latch (durable facts in PVC annotations) of a member that has started in the etcd cluster with this ID.
+ */
 export const startedLatch = (clusterID: string): Latch => ({
   version: '3.6.16',
   clusterID,
@@ -11,7 +13,10 @@ export const startedLatch = (clusterID: string): Latch => ({
   started: '2026-01-01T00:00:00Z',
 });
 
-/** Builds an observed PVC or Pod that an earlier cluster of the same name left behind. By default it has no owner, like every PVC. */
+/**
+ * Builds an observed PVC or Pod that an earlier cluster of the same name left behind. By default it has no owner, like
+ * every PVC.
+ */
 export const retainedObject = (
   kind: RetainedObject['kind'],
   short: string,
@@ -34,7 +39,9 @@ export const retainedClaimsOf = (...shorts: readonly string[]): RetainedObject[]
 export const retainedPodsOf = (...shorts: readonly string[]): RetainedObject[] =>
   shorts.map((short) => retainedObject('Pod', short));
 
-/** Builds an observed Pod that still has an owner reference to a deleted cluster, so garbage collection will delete it. */
+/**
+ * Builds an observed Pod that still has an owner reference to a deleted cluster, so garbage collection will delete it.
+ */
 export const ownedPod = (short: string, changes: Partial<RetainedObject> = {}) =>
   retainedObject('Pod', short, { orphaned: false, ...changes });
 

@@ -13,11 +13,17 @@ export function revocationListOf(authority: KeyPair | undefined, now: number): P
 export const revocationListPEM = (list: Buffer): string =>
   `-----BEGIN X509 CRL-----\n${list.toString('base64')}\n-----END X509 CRL-----\n`;
 
-/** Converts a DER certificate revocation list to version 1: removes the version field, and shortens the two lengths before it. */
+/**
+ * Converts a DER certificate revocation list to version 1: removes the version field, and shortens the two lengths
+ * before it.
+ */
 export const withoutVersion = (list: Buffer): Buffer =>
   Buffer.concat([list.subarray(0, 5).map((byte, at) => ([2, 4].includes(at) ? byte - 3 : byte)), list.subarray(8)]);
 
-/** The revoked serial numbers, in hex, of a DER revocation list without a nextUpdate date, in which the X.509 library finds no entries. */
+/**
+ * The revoked serial numbers, in hex, of a DER revocation list without a nextUpdate date, in which the X.509 library
+ * finds no entries.
+ */
 export const revokedSerialsIn = (list: Buffer | undefined): readonly (string | undefined)[] =>
   derChildrenOf(derChildrenOf(derChildrenOf(parseDER(list)[0])[0])[4]).map((entry) =>
     derChildrenOf(entry)[0]?.content.toString('hex'),

@@ -1,4 +1,5 @@
-// Members in the middle of a rollout: the Pods of `outdated` members have an old spec, those of `upToDate` members the current spec.
+// Members in the middle of a rollout: the Pods of `outdated` members have an old spec, those of `upToDate` members the
+// current spec.
 import { podHashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
@@ -45,7 +46,10 @@ export const restartRequested = (changes: Partial<NonNullable<Observed['restart'
   return (o) => ({ ...o, restart });
 };
 
-/** Fixture modifier: the member's Pod was created this many seconds after the time of the observation, or before it if negative. */
+/**
+ * Fixture modifier: the member's Pod was created this many seconds after the time of the observation, or before it if
+ * negative.
+ */
 export const podCreatedIn = (seconds: number): MemberModifier => pod({ createdAt: moment + seconds * 1000 });
 
 /** A sample EtcdCluster spec change that affects the Pods: a CPU request of 2. */

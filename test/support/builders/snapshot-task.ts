@@ -41,7 +41,10 @@ export const followerStatus: EtcdStatus = {
   alarms: [],
 };
 
-/** Builds the snapshot agent's dependencies for a test: this store, a fixed clock, and a fake healthy follower that sends a real database. */
+/**
+ * Builds the snapshot agent's dependencies for a test: this store, a fixed clock, and a fake healthy follower that
+ * sends a real database.
+ */
 export const snapshotToolsWith = (store: Store): SnapshotTools => ({
   store,
   etcd: {

@@ -7,7 +7,10 @@ import * as x509 from '../../../src/pki/x509.ts';
 /** The WebCrypto key and signature algorithm of test certificates: ECDSA with P-256 and SHA-256. */
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
-/** Issues a test certificate with arbitrary validity and extensions, of a kind that the operator never issues, but others do. */
+/**
+ * Issues a test certificate with arbitrary validity and extensions, of a kind that the operator never issues, but
+ * others do.
+ */
 export async function specialCertificate(
   authority: KeyPair,
   { startsAt, endsAt }: Lifetime,

@@ -18,7 +18,10 @@ export async function* bytesOf(...texts: readonly string[]): AsyncGenerator<Uint
   for (const text of texts) yield Buffer.from(text);
 }
 
-/** Streams a deterministic upload body of this many bytes. Some chunks are empty, and some larger than a part of a multipart upload. */
+/**
+ * Streams a deterministic upload body of this many bytes. Some chunks are empty, and some larger than a part of a
+ * multipart upload.
+ */
 export async function* bodyOfSize(size: number): AsyncGenerator<Uint8Array> {
   const sizes = [1, 65_537, 0, 9 * bytesPerMegabyte, 300_001, 8 << 20];
   for (let [sent, turn] = [0, 0]; sent < size; turn += 1) {
@@ -34,7 +37,10 @@ export async function* failingBody(size: number, failure: Error): AsyncGenerator
   throw failure;
 }
 
-/** An upload body that pauses halfway until the test resumes it. With three parts and more, the store has the first by then. */
+/**
+ * An upload body that pauses halfway until the test resumes it. With three parts and more, the store has the first by
+ * then.
+ */
 export function pausedBody(size: number) {
   const near = Promise.withResolvers<void>();
   const end = Promise.withResolvers<void>();

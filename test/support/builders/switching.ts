@@ -1,4 +1,5 @@
-// Observations of a standby that is ready to switch, and modifiers for each stage of its switch. The source has the Pods old-0 and old-1 behind Service old.
+// Observations of a standby that is ready to switch, and modifiers for each stage of its switch. The source has the
+// Pods old-0 and old-1 behind Service old.
 import type { ReplicationState, FeederState, SourceState, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
 import { switchID } from '../../../src/controllers/cluster/assess/standby/switch.ts';
 import { movedSelector } from '../../../src/controllers/cluster/gates/standby/clients.ts';
@@ -38,7 +39,10 @@ const standbyMember: MemberModifier = (m) => {
   });
 };
 
-/** Builds the state that the feeder (the Pod that replicates a source etcd to a standby) reports when all members have caught up. */
+/**
+ * Builds the state that the feeder (the Pod that replicates a source etcd to a standby) reports when all members have
+ * caught up.
+ */
 const feederStateOf = (o: Observed): FeederState => ({
   number: 1,
   run: 'r',
@@ -80,7 +84,10 @@ const sourceObjects: SourceObjects = {
   })),
 };
 
-/** Builds the observed state of a standby cluster that has caught up with its source and is ready for cutover, and applies the modifiers. */
+/**
+ * Builds the observed state of a standby cluster that has caught up with its source and is ready for cutover, and
+ * applies the modifiers.
+ */
 export function readyStandby(...modifiers: readonly Modifier[]): Observed {
   const base = observed(withStatus({ standby: { phase: 'Following', sourceClusterID: 'a0' } }), asFollowingStandby());
   const feeder = { name: 'f', uid: 'f', number: 1, deleting: false, createdAt: 0, madeFrom: '' };
@@ -98,7 +105,10 @@ export function readyStandby(...modifiers: readonly Modifier[]): Observed {
   return modifiers.reduce((o, modify) => modify(o), ready);
 }
 
-/** Fixture modifier: sets `spec.standby`, so that the cluster replicates the etcd at this URL, and is to take over these Services. */
+/**
+ * Fixture modifier: sets `spec.standby`, so that the cluster replicates the etcd at this URL, and is to take over these
+ * Services.
+ */
 export const asFollowingStandby =
   (services = ['old'], url = 'http://old:2379'): Modifier =>
   (o) => {
@@ -188,7 +198,10 @@ export const switchStatus: SwitchStatus = {
   pods: sourcePodNames.map((name) => ({ name, uid: name })),
 };
 
-/** Fixture modifier: a standby's cutover is in this phase. `feeder` is what the replication Pod reports about it; by default it has had no order yet. */
+/**
+ * Fixture modifier: a standby's cutover is in this phase. `feeder` is what the replication Pod reports about it; by
+ * default it has had no order yet.
+ */
 export const inPhase =
   (phase: StandbyPhase, feeder?: Partial<SwitchState>, noted: Partial<SwitchStatus> = {}): Modifier =>
   (o) => {

@@ -1,7 +1,10 @@
-// A database of any size in the format of bbolt, made while it is read. Each page is a leaf with one revision, or a branch. Leaves with a higher
-// revision than the last live one stand for what etcd writes during a snapshot.
+// A database of any size in the format of bbolt, made while it is read. Each page is a leaf with one revision, or a
+// branch. Leaves with a higher revision than the last live one stand for what etcd writes during a snapshot.
 
-/** The parameters of a synthetic bbolt database: page count, page size, and the value and position of its latest revision. */
+/**
+ * The parameters of a synthetic bbolt database: page count, page size, and the value and position of its latest
+ * revision.
+ */
 export interface DatabaseShape {
   readonly pages: number;
   readonly pageSize: number;
@@ -26,7 +29,10 @@ export function* syntheticDatabase(shape: DatabaseShape): Generator<Buffer> {
   }
 }
 
-/** Fills one page of the synthetic bbolt database. The last page lists the buckets. It points to the first branch, and that one to the last live leaf. */
+/**
+ * Fills one page of the synthetic bbolt database. The last page lists the buckets. It points to the first branch, and
+ * that one to the last live leaf.
+ */
 function writePage(page: Buffer, number: number, { pages, pageSize, revision, lastLeaf = 0.5 }: DatabaseShape): void {
   const live = Math.floor((lastLeaf * (pages - 2 * pagesPerBranch)) / pagesPerBranch) * pagesPerBranch + 3;
   page.writeUInt32LE(number, 0);

@@ -87,7 +87,10 @@ const pemBlock = (label: string, bytes: Buffer) =>
 /** A test server certificate with two intermediate CAs between it and the root. */
 const deepLeaf = serverCertificate({ issuer: secondIntermediateCA });
 
-/** Test cases: user-provided tls.crt, tls.key and ca.crt files, in many encodings and orders, that the operator must accept. */
+/**
+ * Test cases: user-provided tls.crt, tls.key and ca.crt files, in many encodings and orders, that the operator must
+ * accept.
+ */
 export const acceptedTLSFiles: Readonly<Record<string, ServerFiles<Buffer>>> = {
   'a chain and its root': mapFiles((text) => text),
   'a byte order mark': mapFiles((text) => `\uFEFF${text}`),
@@ -148,7 +151,10 @@ export const acceptedTLSFiles: Readonly<Record<string, ServerFiles<Buffer>>> = {
   }),
 };
 
-/** Test cases: unusable TLS Secret files, each with a part of the expected message. As they are, they fail in etcd, in etcdctl or in the operator. */
+/**
+ * Test cases: unusable TLS Secret files, each with a part of the expected message. As they are, they fail in etcd, in
+ * etcdctl or in the operator.
+ */
 export const refusedTLSFiles: Readonly<Record<string, readonly [ServerFiles<Buffer>, string]>> = {
   'the CA first': [tlsFiles(intermediateCA.pem + leaf.pem, leaf.key, rootCA.pem), 'wrong order'],
   'tls.crt as base64 twice': [tlsFiles(base64(chain), leaf.key, rootCA.pem), 'tls.crt is encoded as base64 twice'],

@@ -23,7 +23,9 @@ const otherMemberNames = (short: string) => ['a', 'b', 'c'].filter((other) => ot
 /** The fields that a test can set in the status of a reachable etcd member. */
 type Reachable = NonNullable<Parameters<typeof running>[0]>;
 
-/** Overrides for the status that a test member reports. An undefined value removes the field's version-specific default. */
+/**
+ * Overrides for the status that a test member reports. An undefined value removes the field's version-specific default.
+ */
 type StatusOverrides = { readonly [K in keyof Reachable]?: Reachable[K] | undefined };
 
 /** Builds a healthy observed voter that runs this etcd version. `overrides` changes the status that it reports. */

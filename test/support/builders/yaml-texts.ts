@@ -22,7 +22,10 @@ const keywords = [
 /** A fast-check arbitrary for short strings that a YAML parser could read as a number. */
 const numeric = fc.string({ unit: fc.constantFrom(...Array.from('0017_.+-eExXoObBF:')), maxLength: 5 });
 
-/** Test strings that YAML output must quote or escape correctly: keywords, number-like texts, special characters and long lines. */
+/**
+ * Test strings that YAML output must quote or escape correctly: keywords, number-like texts, special characters and
+ * long lines.
+ */
 export const yamlTexts: readonly string[] = [
   ...keywords,
   ...fc.sample(numeric, { seed: 1, numRuns: 3_000 }),

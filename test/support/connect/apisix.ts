@@ -21,10 +21,14 @@ export interface ApisixConfig {
   };
 }
 
-/** Maps each environment variable placeholder in the APISIX guide's config to the Secret key that supplies its value. */
+/**
+ * Maps each environment variable placeholder in the APISIX guide's config to the Secret key that supplies its value.
+ */
 const variables: Files = { '${{ETCD_USERNAME}}': 'username', '${{ETCD_PASSWORD}}': 'password' };
 
-/** Starts a stand-in for APISIX, which makes the same calls to etcd's JSON gateway. `config` is the text of config.yaml. */
+/**
+ * Starts a stand-in for APISIX, which makes the same calls to etcd's JSON gateway. `config` is the text of config.yaml.
+ */
 export async function startApisix(site: Site, config = applicationSampleOf('APISIX')): Promise<Application> {
   let files = await site.secret('apisix-etcd');
   return {
@@ -40,7 +44,10 @@ const base64 = (bytes: string): string => Buffer.from(bytes, 'latin1').toString(
 /** The `key` and `range_end` of a request to etcd's JSON gateway for all keys with this prefix. */
 const prefixRange = (prefix: string) => ({ key: base64(prefix), range_end: base64(rangeOfPrefix(prefix).rangeEnd) });
 
-/** Makes the calls of APISIX to etcd's JSON gateway: login, put, range, lease, transaction, delete and watch. Throws if one fails. */
+/**
+ * Makes the calls of APISIX to etcd's JSON gateway: login, put, range, lease, transaction, delete and watch. Throws if
+ * one fails.
+ */
 async function exerciseGateway(site: Site, config: ApisixConfig, files: Files): Promise<void> {
   const { host, prefix, user, password, tls } = config.deployment.etcd;
   const address = await site.address(host[0].replace('https://', ''));

@@ -19,7 +19,10 @@ function mountSecretVolume(
   return { mountPath, files: () => site.secret(secretName) };
 }
 
-/** Builds a kube-apiserver's etcd flags with these TLS files mounted at /tls. For Kamaji, kcp and Karmada, which choose the folder themselves. */
+/**
+ * Builds a kube-apiserver's etcd flags with these TLS files mounted at /tls. For Kamaji, kcp and Karmada, which choose
+ * the folder themselves.
+ */
 export const apiserverContainerWith = (
   files: Container['files'],
   servers: readonly string[],

@@ -47,7 +47,10 @@ export async function startControlPlane(site: Site, { flags, mountPath, files }:
 /** The API path of the Kubernetes namespace `default`. */
 const defaultNamespacePath = '/api/v1/namespaces/default';
 
-/** Checks that a kube-apiserver can use its etcd: creates and deletes objects, watches the deletion, and reads `/readyz`. */
+/**
+ * Checks that a kube-apiserver can use its etcd: creates and deletes objects, watches the deletion, and reads
+ * `/readyz`.
+ */
 async function exerciseApiserver(api: RawApi): Promise<void> {
   const name = randomUUID();
   const create = (plural: string, object: object) =>

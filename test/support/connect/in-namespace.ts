@@ -1,4 +1,5 @@
-// The Secrets and Services of a scenario, for programs on the host. The certificate of the members has the address 127.0.0.1.
+// The Secrets and Services of a scenario, for programs on the host. The certificate of the members has the address
+// 127.0.0.1.
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
@@ -12,8 +13,8 @@ import type { Site } from './site.ts';
 const relayScriptPath = fileURLToPath(new URL('service-relay.ts', import.meta.url));
 
 /**
- * Gives programs on the host access to a scenario's Secrets and, through a TCP relay, its Services. `kubectl port-forward` would not do: it ends with all its
- * connections when one of them is reset.
+ * Gives programs on the host access to a scenario's Secrets and, through a TCP relay, its Services.
+ * `kubectl port-forward` would not do: it ends with all its connections when one of them is reset.
  */
 export function siteOf({ api, local, namespace }: ScenarioRun): Site & AsyncDisposable {
   assertInvariant(local !== undefined, 'only a local cluster lets the host reach its Services');

@@ -23,10 +23,15 @@ interface DataStore {
   };
 }
 
-/** The name of the test tenant's etcd user, role and key prefix. Kamaji derives it from the tenant's namespace and name. */
+/**
+ * The name of the test tenant's etcd user, role and key prefix. Kamaji derives it from the tenant's namespace and name.
+ */
 const tenant = 'default_tenant';
 
-/** Sets up a tenant's etcd user, role and certificate as Kamaji does, and returns the flags and TLS files of its kube-apiserver. */
+/**
+ * Sets up a tenant's etcd user, role and certificate as Kamaji does, and returns the flags and TLS files of its
+ * kube-apiserver.
+ */
 export async function kamajiContainer(site: Site): Promise<Container> {
   const { spec }: DataStore = parse(applicationSampleOf('Kamaji'));
   const { certificateAuthority: authority, clientCertificate: client } = spec.tlsConfig;

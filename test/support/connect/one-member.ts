@@ -1,4 +1,5 @@
-// The cluster of a guide as one real member, without Kubernetes. It replaces certificates and CAs in the order of the operator, in seconds.
+// The cluster of a guide as one real member, without Kubernetes. It replaces certificates and CAs in the order of the
+// operator, in seconds.
 import { X509Certificate } from 'node:crypto';
 import { tlsNames } from '../../../src/crd/tls-names.ts';
 import { minorOf, type Minor } from '../../../src/etcd/versions.ts';
@@ -16,7 +17,10 @@ const pairFiles = ({ certificate, key }: KeyPair): Files => ({ 'tls.crt': certif
 /** The etcd password of test applications that log in with one. */
 const password = 'of-the-application';
 
-/** A test environment for a connection guide: one real etcd member with TLS and auth, without Kubernetes. Can rotate certificates and CAs. */
+/**
+ * A test environment for a connection guide: one real etcd member with TLS and auth, without Kubernetes. Can rotate
+ * certificates and CAs.
+ */
 export class SingleMemberSite implements Site, AsyncDisposable {
   readonly #guide: string;
   readonly #members: SecuredMembers;

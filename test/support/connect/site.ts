@@ -62,10 +62,15 @@ export function fileOf(files: Files, key: string): string {
   return found;
 }
 
-/** The content of the Secret's file at this path under /etc/etcd, where the guides without a Pod spec say to mount it. */
+/**
+ * The content of the Secret's file at this path under /etc/etcd, where the guides without a Pod spec say to mount it.
+ */
 export const fileAt = (files: Files, path: string): string => fileOf(files, path.replace(/^\/etc\/etcd\//, ''));
 
-/** Runs etcdctl against an address with the ca.crt, tls.crt and tls.key in `files`, and returns its output. Throws with etcdctl's error message. */
+/**
+ * Runs etcdctl against an address with the ca.crt, tls.crt and tls.key in `files`, and returns its output. Throws with
+ * etcdctl's error message.
+ */
 export async function etcdctl(address: string, files: Files, ...args: readonly string[]): Promise<string> {
   const program = (await ensureBinaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
   await using mounted = await mountFiles(() => Promise.resolve(files));

@@ -1,5 +1,6 @@
-// The output of `kubectl describe` for a cluster: fields in alphabetical order. Names and IDs are the same in every run. Without most times,
-// without fields that never change after a failure, and with only the newest entries of the history.
+// The output of `kubectl describe` for a cluster: fields in alphabetical order. Names and IDs are the same in every
+// run. Without most times, without fields that never change after a failure, and with only the newest entries of the
+// history.
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { maxEventNoteBytes, truncateToBytes, type EventContent } from '../../../src/kube/events.ts';
 import { parseTimeMs } from '../../../src/values/time.ts';
@@ -15,7 +16,10 @@ export interface DescribeInput {
 /** How many entries of `status.history` the simulated `kubectl describe` output shows. */
 const maxHistoryEntries = 2;
 
-/** Renders an EtcdCluster's status and Events like `kubectl describe`, with names, IDs and times that are the same in every test run. */
+/**
+ * Renders an EtcdCluster's status and Events like `kubectl describe`, with names, IDs and times that are the same in
+ * every test run.
+ */
 export function describe({ cluster, events, now }: DescribeInput): string {
   const found = cluster.status ?? { observedGeneration: -1 };
   const status = {
@@ -85,7 +89,10 @@ const labelOf = (name: string): string =>
     .replace(/^./, (first) => first.toUpperCase())
     .replace(/^Id$/, 'ID');
 
-/** Replaces generated member names and hex IDs in a text with stable ones. Members are lettered in order of creation, IDs numbered in order of appearance. */
+/**
+ * Replaces generated member names and hex IDs in a text with stable ones. Members are lettered in order of creation,
+ * IDs numbered in order of appearance.
+ */
 function normalizeNamesAndIDs(text: string): string {
   const names = [...new Set(text.match(/\bshop-[bcdfghjklmnpqrstvwxz]{5}\b/g) ?? [])].sort();
   const ids = [...new Set(text.match(/\b[0-9a-f]{12,16}\b/g) ?? [])];

@@ -69,7 +69,10 @@ async function holdLearner(s: Scene, does: (host: string) => void): Promise<void
   does(s.host(await s.learner()));
 }
 
-/** Status test cases about etcd itself: alarms, inconsistent data, stalled learners, and membership changes by other tools. */
+/**
+ * Status test cases about etcd itself: alarms, inconsistent data, stalled learners, and membership changes by other
+ * tools.
+ */
 export const etcdSituations: readonly Situation[] = [
   {
     title: 'NOSPACE',

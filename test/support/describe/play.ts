@@ -16,7 +16,10 @@ export const situations: readonly Situation[] = [
   ...permissionSituations,
 ];
 
-/** Runs a status test case on a new simulated cluster, until `status.plan` has the expected reason, or for four reconciles if it names none. */
+/**
+ * Runs a status test case on a new simulated cluster, until `status.plan` has the expected reason, or for four
+ * reconciles if it names none.
+ */
 export async function playSituation({ spec = {}, happens, until }: Situation): Promise<Scene> {
   const scene = new Scene();
   if (spec !== 'never') await scene.begin(spec);

@@ -9,7 +9,10 @@ import { at, TestEnv, sequentialRandom, TestOperator } from '../loop/loop.ts';
 import type { EventContent } from '../../../src/kube/events.ts';
 import { expectAccurateStatus, actualStateOf } from './truth.ts';
 
-/** A simulated cluster with an operator, for status tests. Each tick reconciles, and checks the reported status against the real state of the fakes. */
+/**
+ * A simulated cluster with an operator, for status tests. Each tick reconciles, and checks the reported status against
+ * the real state of the fakes.
+ */
 export class Scene {
   readonly env = new TestEnv();
   readonly operator = new TestOperator(this.env, undefined, { random: sequentialRandom() });

@@ -7,7 +7,9 @@ import { inQuorumGate } from '../../../src/crd/labels.ts';
 import { findPodCondition, podKind } from '../../../src/kube/objects.ts';
 import type { TestEnv } from '../loop/loop.ts';
 
-/** The real quorum, voter counts and client access of a simulated cluster, against which its reported status is checked. */
+/**
+ * The real quorum, voter counts and client access of a simulated cluster, against which its reported status is checked.
+ */
 export interface ActualState {
   /** A majority of the voters is connected, also if the operator cannot see that. */
   readonly hasQuorum: boolean;
@@ -42,7 +44,10 @@ async function shuttingDown({ others, now }: TestEnv): Promise<readonly string[]
   );
 }
 
-/** Asserts that an EtcdCluster's status is up to date, well-formed, and agrees with the real state of the simulated cluster. */
+/**
+ * Asserts that an EtcdCluster's status is up to date, well-formed, and agrees with the real state of the simulated
+ * cluster.
+ */
 export function expectAccurateStatus(truth: ActualState, { metadata, status, spec }: EtcdCluster): void {
   if (status === undefined) throw new Error('the cluster has no status');
   const generations = [status.observedGeneration, ...(status.conditions ?? []).map((c) => c.observedGeneration)];
@@ -63,7 +68,10 @@ const findCondition = ({ conditions }: EtcdClusterStatus, type: string) => condi
 const isConditionTrue = (status: EtcdClusterStatus, type: string): boolean =>
   findCondition(status, type)?.status === 'True';
 
-/** Asserts that exactly one of Ready, Reconciling and Stalled is True. Allows none if the spec asks for the state, as then a member can be unhealthy. */
+/**
+ * Asserts that exactly one of Ready, Reconciling and Stalled is True. Allows none if the spec asks for the state, as
+ * then a member can be unhealthy.
+ */
 function expectHeadline(status: EtcdClusterStatus): void {
   const headlines = ['Ready', 'Reconciling', 'Stalled'].filter((type) => isConditionTrue(status, type));
   const isOnPurpose = natureOf(status.plan?.reason ?? '') === 'purpose';
@@ -89,7 +97,10 @@ const textsOf = (plan: EtcdClusterStatus['plan']): readonly string[] =>
     (text) => text !== undefined,
   );
 
-/** The truncated texts in `status.plan`, except those cut within a quote of Kubernetes or etcd that a member's or condition's message has in full. */
+/**
+ * The truncated texts in `status.plan`, except those cut within a quote of Kubernetes or etcd that a member's or
+ * condition's message has in full.
+ */
 export function truncatedTexts({ plan, members = [], conditions = [] }: EtcdClusterStatus): readonly string[] {
   const whole = [...members, ...conditions].map(({ message = '' }) => message).join('\n');
   return textsOf(plan).filter((text) => text.endsWith('…') && !whole.includes(text.slice(-21, -1)));
@@ -110,8 +121,8 @@ const reportedHealthOf = (status: EtcdClusterStatus): ReportedHealth => ({
 });
 
 /**
- * The health that the status must report for a cluster's real state. New, hibernated and deleted clusters are never Degraded because of their members. If no
- * member answers, the operator knows nothing.
+ * The health that the status must report for a cluster's real state. New, hibernated and deleted clusters are never
+ * Degraded because of their members. If no member answers, the operator knows nothing.
  */
 function expectedReport(truth: ActualState, status: EtcdClusterStatus): ReportedHealth {
   const { hasQuorum, voters, ours, serving } = truth;
@@ -130,7 +141,10 @@ function expectedReport(truth: ActualState, status: EtcdClusterStatus): Reported
   };
 }
 
-/** Whether the status must report the cluster as available to clients. Not yet in the step that lets them in, whose status was written before it. */
+/**
+ * Whether the status must report the cluster as available to clients. Not yet in the step that lets them in, whose
+ * status was written before it.
+ */
 const isOpenToClients = ({ open }: ActualState, status: EtcdClusterStatus, why: string): boolean =>
   open && !stopsWrites(status) && !(why === 'NoReadyMember' && status.plan?.reason === 'UpdatingPods');
 

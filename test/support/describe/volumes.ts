@@ -54,7 +54,9 @@ async function losePersistentVolume(s: Scene, member: string): Promise<void> {
   await s.env.others.patch(claimKind, { namespace: 'prod', name: member }, lost, 'status');
 }
 
-/** Raises the simulated cluster's volume size to 16Gi. Creates the StorageClass only if `allowVolumeExpansion` is given. */
+/**
+ * Raises the simulated cluster's volume size to 16Gi. Creates the StorageClass only if `allowVolumeExpansion` is given.
+ */
 async function requestLargerVolumes(
   s: Scene,
   { allowVolumeExpansion, driver }: { allowVolumeExpansion?: boolean; driver?: ExpansionBehavior },

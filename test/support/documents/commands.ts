@@ -45,7 +45,10 @@ const shellCommandPattern = /(?:.*<<EOF\n[^]*?\nEOF)|(?:(?:.*\\\n)*.+)/g;
 /** The language tags of Markdown code blocks that count as shell commands. */
 const shellLanguages: ReadonlySet<string> = new Set(['', 'sh', 'bash', 'shell', 'console']);
 
-/** Extracts the shell commands from a Markdown code block; none for other languages. With a `$` prompt, the lines without one are output. */
+/**
+ * Extracts the shell commands from a Markdown code block; none for other languages. With a `$` prompt, the lines
+ * without one are output.
+ */
 export function commandsOf({ language, text }: CodeBlock): readonly Command[] {
   if (!shellLanguages.has(language)) return [];
   if (!text.startsWith('$ '))

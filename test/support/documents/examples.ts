@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs';
 import { expect } from '@jest/globals';
 import { expectGolden } from '../golden-files.ts';
 
-/** Asserts that a documentation page shows exactly this output, from the line `$ command` to the end of its code block. */
+/**
+ * Asserts that a documentation page shows exactly this output, from the line `$ command` to the end of its code block.
+ */
 export function expectExample(page: string, command: string, output: string): void {
   const prompt = `$ ${command}\n`;
   const parts = readFileSync(page, 'utf8').split(prompt);

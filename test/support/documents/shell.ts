@@ -24,7 +24,9 @@ export interface ShellOptions {
   readonly namespace: string;
 }
 
-/** Prepares a temporary folder and a kubeconfig for one namespace, and returns a runner for documented commands in bash. */
+/**
+ * Prepares a temporary folder and a kubeconfig for one namespace, and returns a runner for documented commands in bash.
+ */
 export async function openShell({ kubectl, kubeconfig, namespace }: ShellOptions): Promise<Shell> {
   const folder = await mkdtemp(join(tmpdir(), 'documents-'));
   await symlink(join(checkout, 'manifests'), join(folder, 'manifests'));
@@ -63,7 +65,10 @@ function kubeconfigWithNamespace(kubeconfig: string, namespace: string): string 
 /** Removes a trailing `-w` from a kubectl command, which would otherwise run until a user ends it. */
 const withoutWatchFlag = (text: string): string => text.replace(/ -w$/, '');
 
-/** The first line of a command's documented output, which has headings or an answer. Tests compare only this: later lines have varying names and times. */
+/**
+ * The first line of a command's documented output, which has headings or an answer. Tests compare only this: later
+ * lines have varying names and times.
+ */
 const firstLine = ({ output }: Command): string => collapseSpaces(output.split('\n')[0] ?? '');
 
 const collapseSpaces = (text: string): string => text.replaceAll(/ +/g, ' ');

@@ -90,11 +90,15 @@ export async function openApi(kubectl: string, kubeconfig: string): Promise<Api>
 /** Begins a request to the API server. */
 type OpenRequest = (options: RequestOptions) => ClientRequest;
 
-/** Builds the tests' Kubernetes API client on a function that opens HTTP requests. `agent` pools the connections of all requests but watches. */
+/**
+ * Builds the tests' Kubernetes API client on a function that opens HTTP requests. `agent` pools the connections of all
+ * requests but watches.
+ */
 export function apiClientOver(open: OpenRequest, agent: Agent): Omit<Api, typeof Symbol.asyncDispose> {
   const send: Send = async (method, path, { body, type = 'application/json', deadlineMs = callDeadlineMs } = {}) => {
     const sent = body === undefined ? '' : JSON.stringify(body);
-    // Said by ourselves: Node sends a DELETE with a body but without its length, which the next request on the connection pays for.
+    // Said by ourselves: Node sends a DELETE with a body but without its length, which the next request on the
+    // connection pays for.
     const headers = { host: 'localhost', 'content-type': type, 'content-length': Buffer.byteLength(sent) };
     const signal = AbortSignal.timeout(deadlineMs);
     const call = open({ path, method, headers, agent, signal });
@@ -148,7 +152,10 @@ async function* linesOf(answer: AsyncIterable<Buffer>): AsyncGenerator<string> {
   }
 }
 
-/** Builds the Kubernetes client methods get, list, apply, create, patch, delete and raw on a function that sends requests. */
+/**
+ * Builds the Kubernetes client methods get, list, apply, create, patch, delete and raw on a function that sends
+ * requests.
+ */
 function apiMethodsOver(send: Send): Omit<Api, typeof Symbol.asyncDispose | 'watch'> {
   const applyType = 'application/apply-patch+yaml';
   return {

@@ -1,4 +1,5 @@
-// One run of one scenario on a real cluster: a namespace of its own, the scenario, its final checks, diagnostics, and the namespace gone.
+// One run of one scenario on a real cluster: a namespace of its own, the scenario, its final checks, diagnostics, and
+// the namespace gone.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { saveDiagnostics } from './diagnostics.ts';
@@ -13,7 +14,10 @@ import type { TestEnv, Scenario, ScenarioRun } from './scenario.ts';
 /** A function that saves the diagnostics of a failed scenario under this name, and resolves to their location. */
 type SaveDiagnostics = (run: ScenarioRun, name: string, error: unknown) => Promise<string>;
 
-/** The default timeout of one end-to-end scenario. Like the deadline of each wait, it is far beyond what any machine needs. */
+/**
+ * The default timeout of one end-to-end scenario. Like the deadline of each wait, it is far beyond what any machine
+ * needs.
+ */
 const scenarioTimeoutSeconds = 2400;
 
 /** Overrides for an attempt at an end-to-end scenario: how diagnostics are saved, and the timeout. */
@@ -22,7 +26,10 @@ interface AttemptOptions {
   readonly seconds?: number;
 }
 
-/** Returns a function that runs an end-to-end scenario once in a new namespace, saves diagnostics on failure, and cleans up. `log` gets its progress. */
+/**
+ * Returns a function that runs an end-to-end scenario once in a new namespace, saves diagnostics on failure, and cleans
+ * up. `log` gets its progress.
+ */
 export function scenarioAttemptOn(
   env: TestEnv,
   log: (scenario: string, text: string) => void,

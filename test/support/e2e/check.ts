@@ -16,8 +16,9 @@ export interface ExpectedMembers {
 }
 
 /**
- * Asks Kubernetes and every member, not the operator: this many voters and no other member, one Pod, one claim and one ticket for each
- * and no more of them, all Pods Ready and of this version, and each member answers a linearizable read. Resolves to their names.
+ * Asks Kubernetes and every member, not the operator: this many voters and no other member, one Pod, one claim and one
+ * ticket for each and no more of them, all Pods Ready and of this version, and each member answers a linearizable read.
+ * Resolves to their names.
  */
 export async function checkMembers(
   run: ScenarioRun,
@@ -60,7 +61,10 @@ async function describeLeftovers(
   return parts.map((one) => `, ${one}`).join('');
 }
 
-/** Asserts that one member gives a linearizable answer, lists exactly these voters and no learner, and runs the expected version. */
+/**
+ * Asserts that one member gives a linearizable answer, lists exactly these voters and no learner, and runs the expected
+ * version.
+ */
 async function checkMember(run: ScenarioRun, name: string, all: readonly string[], version?: string): Promise<void> {
   const members = await until(`a linearizable answer of ${name}`, async () => ({ is: await listMembers(run, name) }));
   const voters = members.filter(({ isLearner }) => !isLearner).map((member) => member.name || 'not started');

@@ -1,5 +1,5 @@
-// Records the TCP connections to the Pods of a run, from the connection tracking of the local nodes. The kernel keeps an entry for at least
-// 10 s after its connection has ended, so short connections are recorded too.
+// Records the TCP connections to the Pods of a run, from the connection tracking of the local nodes. The kernel keeps
+// an entry for at least 10 s after its connection has ended, so short connections are recorded too.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NetworkPolicy, Pod } from '../../../src/kube/objects.ts';
 import { addressesIn } from '../../../tools/cluster/addresses.ts';
@@ -18,7 +18,10 @@ interface TrackedConnection {
   readonly port: number;
 }
 
-/** Parses the TCP connections of a conntrack table. Uses each entry's reply direction, which has the addresses after the translation of Services. */
+/**
+ * Parses the TCP connections of a conntrack table. Uses each entry's reply direction, which has the addresses after the
+ * translation of Services.
+ */
 export const parseConntrack = (table: string): readonly TrackedConnection[] =>
   [...table.matchAll(/ tcp .* src=.* src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+)/g)].map(
     ([, to = '', from = '', port, fromPort]) => ({ from, fromPort: Number(fromPort), to, port: Number(port) }),
@@ -44,7 +47,10 @@ interface NodeConnection extends TrackedConnection {
 /** The pause between two reads of the nodes' conntrack tables. */
 const sampleIntervalMs = 1_000;
 
-/** Starts recording the TCP connections to a scenario's Pods. Resolves to a function that ends the recording, and returns all connections since the start. */
+/**
+ * Starts recording the TCP connections to a scenario's Pods. Resolves to a function that ends the recording, and
+ * returns all connections since the start.
+ */
 export async function recordConnections(run: ScenarioRun): Promise<() => Promise<readonly RecordedConnection[]>> {
   const keyOf = ({ from, fromPort, to, port }: NodeConnection): string => [from, fromPort, to, port].join();
   const known = new Set((await sampleConnections(run)).map(keyOf));
@@ -79,7 +85,10 @@ export async function recordConnections(run: ScenarioRun): Promise<() => Promise
   };
 }
 
-/** Whether an IP address is a Kubernetes node's own, or that of its bridge, which has the first address of its Pod range. */
+/**
+ * Whether an IP address is a Kubernetes node's own, or that of its bridge, which has the first address of its Pod
+ * range.
+ */
 const isOfNode = (node: ClusterNode, from: string): boolean =>
   from === addressesIn.IPv4.ofNode(node) || from === addressesIn.IPv4.podRangeOf(node).replace(/0\/\d+$/, '1');
 

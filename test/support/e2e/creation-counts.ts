@@ -1,5 +1,5 @@
-// Counts all that a cluster ever had, to assert that something was done exactly once: PVCs and Pods by a watch, which misses none, and member IDs by polling
-// the membership list.
+// Counts all that a cluster ever had, to assert that something was done exactly once: PVCs and Pods by a watch, which
+// misses none, and member IDs by polling the membership list.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { listMembers } from './etcd.ts';

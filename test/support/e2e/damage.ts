@@ -15,15 +15,19 @@ export const testKey = 'a-key-that-nobody-else-writes';
 /** The value that the corruption tests write to etcd before they change it on disk. */
 export const originalValue = 'a value that was written';
 
-/** The value that overwrites the test value on disk, with the same length. Different numbers give members different data. */
+/**
+ * The value that overwrites the test value on disk, with the same length. Different numbers give members different
+ * data.
+ */
 const corruptedValue = (number: number): string => `a value that was harmed${String(number)}`;
 
 /** Writes the key and value through this member that a corruption test later changes on disk. */
 export const putValue = (run: ScenarioRun, member: string): Promise<void> => put(run, member, testKey, originalValue);
 
 /**
- * Overwrites the test value in a member's database file. Does so in place, so that also a process that has mapped the file reads the new value. For that, the
- * value has to be in a page that etcd does not write again: write something else after it.
+ * Overwrites the test value in a member's database file. Does so in place, so that also a process that has mapped the
+ * file reads the new value. For that, the value has to be in a page that etcd does not write again: write something
+ * else after it.
  */
 export async function corruptValue(run: ScenarioRun, pod: MemberPod, number = 1): Promise<void> {
   const path = join(await volumeFolderOf(run, pod), 'data/member/snap/db');
@@ -36,7 +40,10 @@ export async function corruptValue(run: ScenarioRun, pod: MemberPod, number = 1)
   run.logProgress(`changed a value on the disk of ${pod.metadata.name}`);
 }
 
-/** The interval at which a corruption test compacts etcd. etcd itself compacts every five minutes, and keeps ten hashes. The operator asks once a minute. */
+/**
+ * The interval at which a corruption test compacts etcd. etcd itself compacts every five minutes, and keeps ten hashes.
+ * The operator asks once a minute.
+ */
 const betweenCompactionsMs = 10_000;
 
 /** Compacts repeatedly until the condition holds. The hash of a compaction is compared after the next one. */

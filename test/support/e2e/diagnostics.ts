@@ -37,7 +37,10 @@ export async function saveDiagnostics(run: ScenarioRun, scenario: string, error:
   return folder;
 }
 
-/** Writes two diagnostics files for a cluster: the operator's last observation of it, and what the operator would do about that. */
+/**
+ * Writes two diagnostics files for a cluster: the operator's last observation of it, and what the operator would do
+ * about that.
+ */
 async function saveDump(run: ScenarioRun, cluster: string, folder: string): Promise<void> {
   const dump = await lastDump(run, cluster).catch((problem: unknown) => `could not be had: ${String(problem)}`);
   await writeFile(join(folder, `dump-${cluster}.json`), dump);

@@ -20,7 +20,10 @@ export const outsideDestination = {
   s3: { bucket: 'backups', endpoint: `http://${outsideS3Address}`, pathStyle: true, credentialsSecret: 'keys' },
 } as const;
 
-/** Creates a temporary folder on the host for an S3 bucket that outlasts a Kubernetes cluster. Resolves to the folder of the store. */
+/**
+ * Creates a temporary folder on the host for an S3 bucket that outlasts a Kubernetes cluster. Resolves to the folder of
+ * the store.
+ */
 export async function createOutsideStore(run: ScenarioRun): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'outside-store-'));
   run.atEnd(() => rm(folder, { recursive: true }));
@@ -28,7 +31,10 @@ export async function createOutsideStore(run: ScenarioRun): Promise<string> {
   return folder;
 }
 
-/** Runs `work` in a new Kubernetes with the operator, and then destroys its processes, network and volumes. Each network gets its own S3 server on `store`. */
+/**
+ * Runs `work` in a new Kubernetes with the operator, and then destroys its processes, network and volumes. Each network
+ * gets its own S3 server on `store`.
+ */
 export async function inNewKubernetes<T>(
   scenarioRun: ScenarioRun,
   store: string,

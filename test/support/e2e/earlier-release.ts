@@ -1,5 +1,5 @@
-// An earlier release as its users have it: built from its commit, by its own tools, with its own lockfile and its default version of
-// etcd. The cache folder keeps the result, because a commit never changes.
+// An earlier release as its users have it: built from its commit, by its own tools, with its own lockfile and its
+// default version of etcd. The cache folder keeps the result, because a commit never changes.
 import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -53,7 +53,10 @@ export async function extractFromRelease(release: PinnedRelease, path: string, f
   return join(folder, path);
 }
 
-/** Builds an earlier release of the operator from its commit, which is slow, unless it is cached. Resolves to its folder in the cache. */
+/**
+ * Builds an earlier release of the operator from its commit, which is slow, unless it is cached. Resolves to its folder
+ * in the cache.
+ */
 export async function buildEarlierRelease(report: Report, release: PinnedRelease = 'first-release'): Promise<string> {
   const commit = await commitOf(versions[release]);
   // Each release has its own name, because the cache keeps only two entries of a name.
@@ -73,13 +76,19 @@ async function commitOf(release: string): Promise<string> {
   }
 }
 
-/** A script that writes the etcd image archive of an earlier release. It runs in the sources of that release, whose Go module pins the version. */
+/**
+ * A script that writes the etcd image archive of an earlier release. It runs in the sources of that release, whose Go
+ * module pins the version.
+ */
 const etcdImageScript = `
   import { rename } from 'node:fs/promises';
   import { ensureImage } from './tools/build/images.ts';
   await rename((await ensureImage('etcd-3.6', console.log)).archive, 'built/etcd.tar');`;
 
-/** Builds the bundle, etcd image and manifests of a release commit with that commit's own tools, and moves them into the cache folder. */
+/**
+ * Builds the bundle, etcd image and manifests of a release commit with that commit's own tools, and moves them into the
+ * cache folder.
+ */
 async function buildReleaseCommit(commit: string, folder: string, report: Report): Promise<void> {
   report(`building the release ${commit.slice(0, 8)} and its etcd, once`);
   await mkdir(dirname(folder), { recursive: true });
@@ -101,10 +110,16 @@ async function buildReleaseCommit(commit: string, folder: string, report: Report
   }
 }
 
-/** Matches the devDependencies that only tests and checks need. The others, such as the object store clients, can go into the bundle. */
+/**
+ * Matches the devDependencies that only tests and checks need. The others, such as the object store clients, can go
+ * into the bundle.
+ */
 const onlyForChecks = /jest|^(oxlint|prettier|typescript|marked|@types\/|@bufbuild\/(buf|protoc-gen-es)$)/;
 
-/** Rewrites a package.json so that npm installs only the bundler and what it bundles, as the lockfile pins them: no test tools, no copy of Node.js. */
+/**
+ * Rewrites a package.json so that npm installs only the bundler and what it bundles, as the lockfile pins them: no test
+ * tools, no copy of Node.js.
+ */
 async function trimToBundledDependencies(file: string): Promise<void> {
   const all: Record<string, Record<string, string>> = JSON.parse(await readFile(file, 'utf8'));
   const bundled = Object.entries(all['devDependencies'] ?? {}).filter(([name]) => !onlyForChecks.test(name));

@@ -1,5 +1,5 @@
-// One member of etcd, asked through its own JSON gateway and the API server's proxy to its Pod: without the operator and its client.
-// What a person would do with etcdctl is done here as well.
+// One member of etcd, asked through its own JSON gateway and the API server's proxy to its Pod: without the operator
+// and its client. What a person would do with etcdctl is done here as well.
 import { assertInvariant } from './failures.ts';
 import { memberPods, type MemberPod } from './members.ts';
 import type { ScenarioRun } from './scenario.ts';
@@ -58,8 +58,8 @@ export async function compact(run: ScenarioRun, member: string, revision: number
 const fillingBytes = 1_000_000;
 
 /**
- * Writes until etcd has no space: one key again and again, or others each time. Resolves to how many writes that took. `from`: the number of the
- * first key.
+ * Writes until etcd has no space: one key again and again, or others each time. Resolves to how many writes that took.
+ * `from`: the number of the first key.
  */
 export async function fillUntilNoSpace(
   run: ScenarioRun,
@@ -91,8 +91,8 @@ export async function revisionsOf(run: ScenarioRun, member: string): Promise<Rea
 }
 
 /**
- * Reads etcd's member list from this member. Fails without a quorum and during an election. A linearizable read at the same member goes first,
- * so that the list is up to date on 3.4 too.
+ * Reads etcd's member list from this member. Fails without a quorum and during an election. A linearizable read at the
+ * same member goes first, so that the list is up to date on 3.4 too.
  */
 export async function listMembers(run: ScenarioRun, member: string): Promise<EtcdMember[]> {
   await callGateway(run, member, 'kv/range', { key: base64('a-key-that-need-not-exist') });
@@ -156,7 +156,9 @@ export async function addLearnerByHand(run: ScenarioRun, at: string, peerURL: st
   return answer.member.ID;
 }
 
-/** Posts a request to a member's etcd JSON gateway, through the API server's Pod proxy. Resolves to the response body. */
+/**
+ * Posts a request to a member's etcd JSON gateway, through the API server's Pod proxy. Resolves to the response body.
+ */
 function callGateway({ api, namespace }: ScenarioRun, member: string, call: string, body: object): Promise<string> {
   const path = `/api/v1/namespaces/${namespace}/pods/${member}:2379/proxy/v3/${call}`;
   return api.raw('POST', path, { body, deadlineMs: requestTimeoutMs });

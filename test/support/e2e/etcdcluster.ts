@@ -5,7 +5,10 @@ import { etcdClusters } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until, untilWatched, type Observation } from './wait.ts';
 
-/** An EtcdCluster spec as a user would write it: omitted fields get their defaults. In scenarios, volumes default to a small size. */
+/**
+ * An EtcdCluster spec as a user would write it: omitted fields get their defaults. In scenarios, volumes default to a
+ * small size.
+ */
 export interface ClusterSpecInput {
   readonly size?: number;
   readonly version?: string;
@@ -116,7 +119,10 @@ export async function waitForPlan(run: ScenarioRun, name: string, reason: string
   return cluster;
 }
 
-/** Waits until the status no longer lists this member. That rules out a status from before its loss, which has the same generation. */
+/**
+ * Waits until the status no longer lists this member. That rules out a status from before its loss, which has the same
+ * generation.
+ */
 export async function waitUntilUnlisted(run: ScenarioRun, name: string, member: string): Promise<void> {
   await untilCluster(run, name, `to forget ${member}`, (seen) => {
     const listed = seen.status?.members?.some((one) => one.name === member) ?? false;
@@ -146,7 +152,10 @@ export async function deleteCluster(run: ScenarioRun, name: string, cascade: Cas
   run.logProgress(`${name}: deleted (${cascade})`);
 }
 
-/** Whether an EtcdCluster's status is for the current generation, has the plan Settled, is Ready, and counts all members as ready. */
+/**
+ * Whether an EtcdCluster's status is for the current generation, has the plan Settled, is Ready, and counts all members
+ * as ready.
+ */
 export function isSettled(cluster: Stored<EtcdCluster>): boolean {
   const { status } = cluster;
   return (

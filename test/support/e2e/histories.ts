@@ -1,4 +1,5 @@
-// A cluster `etcd` with TLS, users and a history: what people do to it, what is read for a comparison, and how all of it is lost.
+// A cluster `etcd` with TLS, users and a history: what people do to it, what is read for a comparison, and how all of
+// it is lost.
 import type { HistoryStateLine, HistoryState } from '../../../src/agent/protocol/record-task.ts';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
 import type { BackupStatus } from '../../../src/crd/schema/history.ts';
@@ -12,7 +13,10 @@ import { expectAllWrites, volumeDestination } from './snapshots.ts';
 import { until } from './wait.ts';
 import type { TimedWrite, Write, Writer } from './writer.ts';
 
-/** The spec of a one-member cluster with TLS and authentication. The test writer is the user `client`, and a person logs in as `admin`. */
+/**
+ * The spec of a one-member cluster with TLS and authentication. The test writer is the user `client`, and a person logs
+ * in as `admin`.
+ */
 export const secureSpec: ClusterSpecInput = {
   size: 1,
   tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } },
@@ -47,7 +51,10 @@ export async function waitForBackedUp(run: ScenarioRun, wanted: string, reaching
   return found.backup;
 }
 
-/** Waits until the continuous backup has all writes so far and a base snapshot. Reads the recorder's log (every 5 s), not the status (once a minute). */
+/**
+ * Waits until the continuous backup has all writes so far and a base snapshot. Reads the recorder's log (every 5 s),
+ * not the status (once a minute).
+ */
 export function waitUntilRecorded(run: ScenarioRun, pod = 'etcd-recorder'): Promise<HistoryState> {
   const now = Date.now();
   return until(`${pod} to store all writes`, async () => {
@@ -68,7 +75,10 @@ export async function changeByHand(scenarioRun: ScenarioRun): Promise<string> {
   return lease;
 }
 
-/** Reads leases, users and roles, which the key hash does not cover, and the keys of `changeByHand` with their revisions, as one text to compare. */
+/**
+ * Reads leases, users and roles, which the key hash does not cover, and the keys of `changeByHand` with their
+ * revisions, as one text to compare.
+ */
 export async function readLeasesAndAuth(run: ScenarioRun, cluster: string): Promise<string> {
   const questions = ['lease list', 'user list', 'user get by-hand', 'role list', 'role get shop'];
   const answers = await Promise.all(questions.map((each) => etcdctlAsAdmin(run, cluster, ...each.split(' '))));
@@ -101,7 +111,10 @@ export const pointInTime = (
   time: new Date(time).toISOString(),
 });
 
-/** Returns a point in time and the writes before it. A later write to the key `mistake` shows a restore that goes too far. */
+/**
+ * Returns a point in time and the writes before it. A later write to the key `mistake` shows a restore that goes too
+ * far.
+ */
 export async function timeBeforeMistake(run: ScenarioRun, writer: Writer) {
   const written = await writer.acknowledged();
   // A write has the time at which the recorder received it.

@@ -1,5 +1,5 @@
-// Watches, for as long as a scenario runs, that no identity is used twice: a member name stands for one claim and for one member ID, and a
-// member ID for one name, for ever.
+// Watches, for as long as a scenario runs, that no identity is used twice: a member name stands for one claim and for
+// one member ID, and a member ID for one name, for ever.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { annotations } from '../../../src/crd/labels.ts';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
@@ -10,7 +10,9 @@ import type { ScenarioRun } from './scenario.ts';
 
 const rewatchDelayMs = 1000;
 
-/** Watches for a PVC name, member name or member ID that is used twice, and fails the scenario at its end if one was. */
+/**
+ * Watches for a PVC name, member name or member ID that is used twice, and fails the scenario at its end if one was.
+ */
 export function watchIdentities(run: ScenarioRun): void {
   const identities = new IdentityTracker();
   const ended = new AbortController();
@@ -39,7 +41,8 @@ export class IdentityTracker {
 async function watch(run: ScenarioRun, identities: IdentityTracker, signal: AbortSignal): Promise<void> {
   await Promise.all([
     watchEachObject(run, claimKind, signal, ({ metadata }) => {
-      // Only a PVC that a member may start on counts, and no copy. A restore that begins again creates its PVC again, under the same name.
+      // Only a PVC that a member may start on counts, and no copy. A restore that begins again creates its PVC again,
+      // under the same name.
       if (metadata.annotations?.[annotations.claimUID] === metadata.uid)
         identities.record(`claim ${metadata.name}`, `UID ${metadata.uid}`);
     }),

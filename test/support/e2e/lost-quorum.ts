@@ -16,7 +16,10 @@ export interface Survivor {
   readonly clusterID: string;
 }
 
-/** Causes a permanent quorum loss: deletes the PVCs and Pods of both followers, and waits until the status reports the leader as the survivor. */
+/**
+ * Causes a permanent quorum loss: deletes the PVCs and Pods of both followers, and waits until the status reports the
+ * leader as the survivor.
+ */
 export async function loseFollowers(run: ScenarioRun, name: string, spec: ClusterSpecInput): Promise<Survivor> {
   // Between two losses, the operator would prepare a new member for the first.
   await applyCluster(run, name, { ...spec, paused: true });

@@ -24,19 +24,26 @@ export function memberClaims(run: ScenarioRun, cluster: string): Promise<Stored<
   return run.api.list(claimKind, { namespace: run.namespace, labels: clusterSelector(cluster) });
 }
 
-/** Lists the tickets of a cluster's members: the ConfigMaps with the bootstrap settings that each etcd needs to start. */
+/**
+ * Lists the tickets of a cluster's members: the ConfigMaps with the bootstrap settings that each etcd needs to start.
+ */
 export function memberTickets({ api, namespace }: ScenarioRun, cluster: string): Promise<Stored<ConfigMap>[]> {
   // With TLS there is one more ConfigMap, with the CAs.
   return api.list(configMapKind, { namespace, labels: `${clusterSelector(cluster)},etcdoperator.dev/member` });
 }
 
-/** The http client URL of each member, by Pod IP. Skips terminating Pods, where a removed member may still run with old data. */
+/**
+ * The http client URL of each member, by Pod IP. Skips terminating Pods, where a removed member may still run with old
+ * data.
+ */
 export async function memberURLs(run: ScenarioRun, cluster: string): Promise<string[]> {
   const found = (await memberPods(run, cluster)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   return found.flatMap(({ status }) => (status?.podIP === undefined ? [] : [`http://${status.podIP}:2379`]));
 }
 
-/** The https client URL of each member whose Pod is not terminating, by DNS name, because certificates have no Pod IPs. */
+/**
+ * The https client URL of each member whose Pod is not terminating, by DNS name, because certificates have no Pod IPs.
+ */
 export async function secureMemberURLs(run: ScenarioRun, cluster: string): Promise<string[]> {
   const found = (await memberPods(run, cluster)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   return found.map(({ metadata: { name } }) => `https://${name}.${cluster}-peers.${run.namespace}.svc:2379`);
@@ -80,7 +87,10 @@ export async function waitUntilPodsGone(run: ScenarioRun, cluster: string, old: 
   });
 }
 
-/** Sends SIGSTOP to etcd: its Pod runs and its ports are open, but it does not answer. Resolves to a function that resumes it. */
+/**
+ * Sends SIGSTOP to etcd: its Pod runs and its ports are open, but it does not answer. Resolves to a function that
+ * resumes it.
+ */
 export async function freezeMember(run: ScenarioRun, { metadata: { name } }: MemberPod): Promise<() => void> {
   const { local, namespace } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
@@ -93,8 +103,9 @@ export async function freezeMember(run: ScenarioRun, { metadata: { name } }: Mem
 }
 
 /**
- * Starts watching member Pods. The returned function stops, and resolves to the most members that ran no etcd at the same time. Readiness is
- * not used: a kubelet reports Ready a second or two after etcd serves, and the operator does not wait for that.
+ * Starts watching member Pods. The returned function stops, and resolves to the most members that ran no etcd at the
+ * same time. Readiness is not used: a kubelet reports Ready a second or two after etcd serves, and the operator does
+ * not wait for that.
  */
 export function watchMaxUnavailable(run: ScenarioRun, cluster: string, size: number): () => Promise<number> {
   const ended = new AbortController();
@@ -111,7 +122,10 @@ const runsEtcd = ({ metadata, status }: MemberPod): boolean =>
   metadata.deletionTimestamp === undefined &&
   status?.containerStatuses?.some(({ name, state }) => name === 'etcd' && state?.running !== undefined) === true;
 
-/** Watches Pods until the signal aborts, and returns the most members that ran no etcd at the same time, counted from when all first ran. */
+/**
+ * Watches Pods until the signal aborts, and returns the most members that ran no etcd at the same time, counted from
+ * when all first ran.
+ */
 async function countMaxUnavailable(
   run: ScenarioRun,
   cluster: string,

@@ -1,4 +1,5 @@
-// What a mesh does to Pods, as a policy: it adds an init container, a native sidecar that ends with code 2, and a classic one that runs for ever.
+// What a mesh does to Pods, as a policy: it adds an init container, a native sidecar that ends with code 2, and a
+// classic one that runs for ever.
 import { labels } from '../../../src/crd/labels.ts';
 
 const sleepUntilSigtermScript = (code: number): string =>
@@ -19,7 +20,10 @@ function celContainer(list: string, name: string, image: string, script: string,
 const jsonPatchAdd = (path: string, value: string): string =>
   `JSONPatch{op: "add", path: "/spec/${path}", value: ${value}}`;
 
-/** A MutatingAdmissionPolicy spec that injects sidecars and an init container, as a service mesh does, into all Pods but members. `image`: of busybox. */
+/**
+ * A MutatingAdmissionPolicy spec that injects sidecars and an init container, as a service mesh does, into all Pods but
+ * members. `image`: of busybox.
+ */
 export function meshPolicy(image: string): object {
   const native = celContainer(
     'initContainers',

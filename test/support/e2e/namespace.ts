@@ -10,8 +10,8 @@ export async function createNamespace(api: Api, name: string): Promise<void> {
 }
 
 /**
- * Deletes a namespace, and waits until it and every volume that was claimed from it are gone. Its content goes first: a namespace that is
- * deleted with Pods in it is checked again only after half of their grace period.
+ * Deletes a namespace, and waits until it and every volume that was claimed from it are gone. Its content goes first: a
+ * namespace that is deleted with Pods in it is checked again only after half of their grace period.
  */
 export async function removeNamespace(api: Api, name: string): Promise<void> {
   for (const kind of [etcdClusters, podKind, claimKind]) {
@@ -26,7 +26,10 @@ export async function removeNamespace(api: Api, name: string): Promise<void> {
   await waitUntilGone(`the namespace ${name}`, () => describeRemaining(api, name));
 }
 
-/** Deletes the Pods that a controller has created meanwhile, because even a failed one keeps its claim. Resolves to all that were still there. */
+/**
+ * Deletes the Pods that a controller has created meanwhile, because even a failed one keeps its claim. Resolves to all
+ * that were still there.
+ */
 async function deleteRemainingPods(api: Api, namespace: string): Promise<string[]> {
   const pods = (await api.list(podKind, { namespace })).map(({ metadata }) => metadata);
   for (const { name, deletionTimestamp } of pods)

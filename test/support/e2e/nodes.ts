@@ -6,18 +6,27 @@ import { ownerNode } from './operator.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
-/** The node that runs DNS, the volume provisioner and the entry point from the host. Scenarios only ever cordon or drain it. */
+/**
+ * The node that runs DNS, the volume provisioner and the entry point from the host. Scenarios only ever cordon or drain
+ * it.
+ */
 export const infrastructureNode = 'node1';
 /** The timeout of `kubectl drain`. */
 const drainSeconds = 600;
-/** The `kubectl drain` flag that selects only members and the operator. Other Pods have no second replica here, so draining them would prove nothing. */
+/**
+ * The `kubectl drain` flag that selects only members and the operator. Other Pods have no second replica here, so
+ * draining them would prove nothing.
+ */
 const drainSelector = ['--pod-selector=app.kubernetes.io/name in (etcd, etcd-operator)'];
 
 export async function nodeNames({ api }: ScenarioRun): Promise<string[]> {
   return (await api.list(nodeKind, {})).map(({ metadata }) => metadata.name).sort();
 }
 
-/** Picks a node that a scenario may partition or lose: neither the infrastructure node nor that of the operator replica which owns the namespace. */
+/**
+ * Picks a node that a scenario may partition or lose: neither the infrastructure node nor that of the operator replica
+ * which owns the namespace.
+ */
 export async function expendableNode(run: ScenarioRun): Promise<string> {
   const busy = [infrastructureNode, await ownerNode(run)];
   const free = (await nodeNames(run)).find((name) => !busy.includes(name));
@@ -33,7 +42,10 @@ export async function setCordoned({ api }: ScenarioRun, unschedulable: boolean, 
   }
 }
 
-/** Runs `kubectl drain` on a node, which waits for the PodDisruptionBudget. The node is uncordoned when the scenario ends. */
+/**
+ * Runs `kubectl drain` on a node, which waits for the PodDisruptionBudget. The node is uncordoned when the scenario
+ * ends.
+ */
 export async function drain(run: ScenarioRun, node: string, which: readonly string[] = drainSelector): Promise<void> {
   const startedAt = performance.now();
   const args = ['drain', node, ...which, '--delete-emptydir-data', `--timeout=${drainSeconds}s`];
@@ -57,7 +69,10 @@ export async function partitionNode(run: ScenarioRun, node: string): Promise<() 
   };
 }
 
-/** Simulates the permanent loss of a node: freezes its kubelet, cuts its network, and deletes its Node object. Undone when the scenario ends. */
+/**
+ * Simulates the permanent loss of a node: freezes its kubelet, cuts its network, and deletes its Node object. Undone
+ * when the scenario ends.
+ */
 export async function loseNode(run: ScenarioRun, node: string): Promise<void> {
   const local = localClusterOf(run);
   const kubelet = `kubelet-${node}`;
@@ -84,7 +99,10 @@ async function untilReady({ api }: ScenarioRun, name: string): Promise<void> {
   });
 }
 
-/** The local Kubernetes cluster that a scenario runs on. Fails on an external cluster, whose nodes the tests cannot control. */
+/**
+ * The local Kubernetes cluster that a scenario runs on. Fails on an external cluster, whose nodes the tests cannot
+ * control.
+ */
 export function localClusterOf({ local }: ScenarioRun): Cluster {
   assertInvariant(local !== undefined, 'the nodes are not ours');
   return local;

@@ -20,7 +20,10 @@ export async function installEarlierRelease(run: ScenarioRun, release: PinnedRel
   return earlier.image;
 }
 
-/** Installs another operator version, and waits until the old Pods are gone: a terminating replica can still lead, and do the new version's work. */
+/**
+ * Installs another operator version, and waits until the old Pods are gone: a terminating replica can still lead, and
+ * do the new version's work.
+ */
 export async function replaceOperator(
   run: ScenarioRun,
   another?: Parameters<typeof installOperatorVersion>[1],
@@ -40,7 +43,9 @@ export async function waitUntilObserved(run: ScenarioRun, clusters: readonly str
   }
 }
 
-/** Values to compare, by the name shown in a failure. The values stay out of failures, because some are private keys. */
+/**
+ * Values to compare, by the name shown in a failure. The values stay out of failures, because some are private keys.
+ */
 export type Fingerprints = ReadonlyMap<string, string>;
 
 /** The names of the fingerprints that changed or vanished between two readings, joined by commas. */

@@ -19,7 +19,9 @@ const operatorLeaseRef = { namespace: operatorNamespace, name: 'etcd-operator' }
 /** The namespace and label selector of the operator's Pods. */
 export const operatorPods = { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' };
 
-/** Installs another operator on the local cluster. Without one: that of this checkout, which the other scenarios test. */
+/**
+ * Installs another operator on the local cluster. Without one: that of this checkout, which the other scenarios test.
+ */
 export async function installOperatorVersion(
   run: ScenarioRun,
   another?: Partial<Pick<Installation, 'image' | 'manifests' | 'agentImage'>>,
@@ -35,8 +37,9 @@ export async function installOperatorVersion(
 }
 
 /**
- * Kills every operator replica at once: by SIGKILL on a local cluster, so that nothing is handed over, else by deleting its Pod without grace.
- * The Deployment creates new Pods. Resolves to the identity of the replica that owned the scenario's namespace.
+ * Kills every operator replica at once: by SIGKILL on a local cluster, so that nothing is handed over, else by deleting
+ * its Pod without grace. The Deployment creates new Pods. Resolves to the identity of the replica that owned the
+ * scenario's namespace.
  */
 export async function killOperator(run: ScenarioRun): Promise<string> {
   const holder = await namespaceOwner(run);
@@ -60,7 +63,10 @@ async function killReplica({ api, local }: ScenarioRun, name: string): Promise<v
   await api.delete(podKind, pod, { gracePeriodSeconds: 0 });
 }
 
-/** Waits until another operator process than this one owns the scenario's namespace: at once after a handover, else within 15 s. */
+/**
+ * Waits until another operator process than this one owns the scenario's namespace: at once after a handover, else
+ * within 15 s.
+ */
 export async function waitForOtherOwner(run: ScenarioRun, before: string): Promise<void> {
   await until(`another operator than ${before} to work here`, async () => {
     const now = await namespaceOwner(run);
@@ -93,8 +99,8 @@ export async function ownerNode(run: ScenarioRun): Promise<string> {
 }
 
 /**
- * Returns `freeze` and `thaw` for the replica that owns the namespace, to mimic swapping or a paused VM. The process is found in advance, so that it
- * stops without delay.
+ * Returns `freeze` and `thaw` for the replica that owns the namespace, to mimic swapping or a paused VM. The process is
+ * found in advance, so that it stops without delay.
  */
 export async function prepareOwnerFreeze(run: ScenarioRun): Promise<{ name: string; freeze(): void; thaw(): void }> {
   const { local } = run;
@@ -115,12 +121,18 @@ export async function prepareOwnerFreeze(run: ScenarioRun): Promise<{ name: stri
   };
 }
 
-/** A dump of what the operator last saw of a cluster, for `npm run explain`. Throws where the replica that works there has none. */
+/**
+ * A dump of what the operator last saw of a cluster, for `npm run explain`. Throws where the replica that works there
+ * has none.
+ */
 export async function lastDump(run: ScenarioRun, cluster: string): Promise<string> {
   return fetchDebugPage(run, await ownerPod(run), `/observed?cluster=${run.namespace}/${cluster}`);
 }
 
-/** Fetches a debug page of an operator Pod by `kubectl port-forward`, because it is served only inside the Pod. Throws the text of a page that is not OK. */
+/**
+ * Fetches a debug page of an operator Pod by `kubectl port-forward`, because it is served only inside the Pod. Throws
+ * the text of a page that is not OK.
+ */
 export async function fetchDebugPage(
   { kubeconfig, local }: ScenarioRun,
   pod: string,

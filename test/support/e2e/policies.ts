@@ -20,7 +20,10 @@ export const validatingPolicyKinds = [
   admissionKind('ValidatingAdmissionPolicyBinding', 'validatingadmissionpolicybindings'),
 ] as const;
 
-/** The API resource descriptors for MutatingAdmissionPolicy and its binding, in the served version: they are beta before Kubernetes 1.36. */
+/**
+ * The API resource descriptors for MutatingAdmissionPolicy and its binding, in the served version: they are beta before
+ * Kubernetes 1.36.
+ */
 export async function mutatingPolicyKinds({ api }: ScenarioRun): Promise<Policy['kinds']> {
   const stable = await api.raw('GET', '/apis/admissionregistration.k8s.io/v1');
   const version = stable.includes('mutatingadmissionpolicies') ? 'v1' : 'v1beta1';
@@ -39,7 +42,10 @@ interface Policy {
   readonly shows: string;
 }
 
-/** Installs an admission policy for new Pods in the scenario's namespace, and waits until it is active. It is removed when the scenario ends. */
+/**
+ * Installs an admission policy for new Pods in the scenario's namespace, and waits until it is active. It is removed
+ * when the scenario ends.
+ */
 export async function applyPolicy(run: ScenarioRun, { kinds: [policies, bindings], policy, binding, shows }: Policy) {
   const { api, namespace: name } = run;
   const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
@@ -57,7 +63,9 @@ export async function applyPolicy(run: ScenarioRun, { kinds: [policies, bindings
   });
 }
 
-/** Creates a plain Pod as a dry run, to probe admission. Resolves to the Pod as it would be created, or to the refusal. */
+/**
+ * Creates a plain Pod as a dry run, to probe admission. Resolves to the Pod as it would be created, or to the refusal.
+ */
 async function tryOrdinaryPod({ api, namespace }: ScenarioRun): Promise<string> {
   const securityContext = {
     allowPrivilegeEscalation: false,

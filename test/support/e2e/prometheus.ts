@@ -1,4 +1,5 @@
-// A real Prometheus on a node of the local cluster. Each second it scrapes the Pods that manifests/monitoring/scrape.yaml selects.
+// A real Prometheus on a node of the local cluster. Each second it scrapes the Pods that
+// manifests/monitoring/scrape.yaml selects.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -77,14 +78,19 @@ async function prometheusConfiguration(run: ScenarioRun): Promise<object> {
   };
 }
 
-/** Replaces a scrape job's Kubernetes service discovery with static targets, because Debian's Prometheus cannot ask Kubernetes for Pods. */
+/**
+ * Replaces a scrape job's Kubernetes service discovery with static targets, because Debian's Prometheus cannot ask
+ * Kubernetes for Pods.
+ */
 async function withTargets({ api }: ScenarioRun, { kubernetes_sd_configs: [search], ...others }: ScrapeConfig) {
   const [namespace] = search.namespaces?.names ?? [];
   const found = await api.list(podKind, { namespace, labels: search.selectors[0].label });
   return { ...others, static_configs: found.flatMap(targetsOf) };
 }
 
-/** A Prometheus scrape target for each port of a Pod, with the labels that Kubernetes service discovery would give it. */
+/**
+ * A Prometheus scrape target for each port of a Pod, with the labels that Kubernetes service discovery would give it.
+ */
 function targetsOf({ metadata, spec, status }: Stored<Pod>): readonly object[] {
   const { name, namespace = '', labels = {} } = metadata;
   const ports = spec?.containers.flatMap((container) => container.ports ?? []) ?? [];
@@ -96,5 +102,8 @@ function targetsOf({ metadata, spec, status }: Stored<Pod>): readonly object[] {
   });
 }
 
-/** The Prometheus rules without their `for:` durations, so that alerts fire at once. The durations are tested with `promtool`. */
+/**
+ * The Prometheus rules without their `for:` durations, so that alerts fire at once. The durations are tested with
+ * `promtool`.
+ */
 const rulesWithoutDelay = (): string => rulesFile().replaceAll(/^ +for: .*\n/gm, '');

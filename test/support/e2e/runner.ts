@@ -1,5 +1,5 @@
-// Runs scenarios by isolation group, and decides the verdict of each. The attempt itself (namespace, diagnostics) is injected, so that this logic is tested
-// without a cluster.
+// Runs scenarios by isolation group, and decides the verdict of each. The attempt itself (namespace, diagnostics) is
+// injected, so that this logic is tested without a cluster.
 import { DeadlineMissed, InvariantViolation } from './failures.ts';
 import type { AcquireSlot } from './throttle.ts';
 import type { IsolationGroup, Scenario } from './scenario.ts';
@@ -7,12 +7,18 @@ import type { IsolationGroup, Scenario } from './scenario.ts';
 /** How many scenarios of a group run at the same time on one cluster. The groups run one after another. */
 const groupConcurrency: Readonly<Record<IsolationGroup, number>> = { namespace: 3, operator: 1, nodes: 1 };
 
-/** The order of isolation groups that runs non-disruptive scenarios first. Those that disrupt nodes or the operator mostly wait and use little CPU. */
+/**
+ * The order of isolation groups that runs non-disruptive scenarios first. Those that disrupt nodes or the operator
+ * mostly wait and use little CPU.
+ */
 export const namespacedFirst: readonly IsolationGroup[] = ['namespace', 'operator', 'nodes'];
 /** The order of isolation groups that first runs the scenarios which disrupt the operator or nodes. */
 export const disruptiveFirst: readonly IsolationGroup[] = ['operator', 'nodes', 'namespace'];
 
-/** What one attempt at a scenario came to. Whatever the error, its namespace is gone unless `left` says what is still there. */
+/**
+ * What one attempt at a scenario came to. Whatever the error, its namespace is gone unless `left` says what is still
+ * there.
+ */
 export interface AttemptOutcome {
   readonly error?: unknown;
   readonly diagnostics?: string;
@@ -21,10 +27,15 @@ export interface AttemptOutcome {
   readonly stalled?: string;
 }
 
-/** Runs a scenario once in a namespace of its own, checks what must hold at the end, saves diagnostics, cleans up. Never throws. */
+/**
+ * Runs a scenario once in a namespace of its own, checks what must hold at the end, saves diagnostics, cleans up. Never
+ * throws.
+ */
 export type Attempt = (scenario: Scenario) => Promise<AttemptOutcome>;
 
-/** The final result of an end-to-end scenario, after any retry: passed, flaky or failed, with its duration and details. */
+/**
+ * The final result of an end-to-end scenario, after any retry: passed, flaky or failed, with its duration and details.
+ */
 export interface ScenarioVerdict {
   readonly name: string;
   readonly passed: boolean;
@@ -35,7 +46,10 @@ export interface ScenarioVerdict {
   readonly details: string;
 }
 
-/** The input of `runScenarios`: the queue of scenarios, the group order, the throttle, how to attempt one, and where verdicts go. */
+/**
+ * The input of `runScenarios`: the queue of scenarios, the group order, the throttle, how to attempt one, and where
+ * verdicts go.
+ */
 export interface RunOptions {
   /** Runs on other clusters take from it as well. */
   readonly waiting: Scenario[];
@@ -45,7 +59,10 @@ export interface RunOptions {
   readonly onVerdict: (verdict: ScenarioVerdict) => void;
 }
 
-/** Runs scenarios from the queue, group by group, until it is empty. Returns a verdict for each one taken, even if its group had stopped before it. */
+/**
+ * Runs scenarios from the queue, group by group, until it is empty. Returns a verdict for each one taken, even if its
+ * group had stopped before it.
+ */
 export async function runScenarios({
   waiting,
   order,

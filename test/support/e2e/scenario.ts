@@ -59,6 +59,8 @@ export interface ScenarioRun extends TestEnv {
   readonly namespace: string;
   /** Prints a progress line. */
   logProgress(line: string): void;
-  /** A check that must hold at the end of every run, also of one that missed a deadline. Checks run last in, first out. */
+  /**
+   * A check that must hold at the end of every run, also of one that missed a deadline. Checks run last in, first out.
+   */
   atEnd(check: () => Promise<void>): void;
 }

@@ -7,7 +7,10 @@ import { assertInvariant } from './failures.ts';
 import { secretKind } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
 
-/** The diagnostics files that must exist and mention the scenario's namespace. Otherwise the search for leaked secrets would prove nothing. */
+/**
+ * The diagnostics files that must exist and mention the scenario's namespace. Otherwise the search for leaked secrets
+ * would prove nothing.
+ */
 const requiredFiles = [
   /^objects\.yaml$/,
   /^describe\.txt$/,

@@ -81,7 +81,10 @@ export async function restoreFirstSnapshot(run: ScenarioRun, name: string, clust
   });
 }
 
-/** Asserts that a member has these writes, or later ones to the same keys. `found`: the revision of the last write to each key. */
+/**
+ * Asserts that a member has these writes, or later ones to the same keys. `found`: the revision of the last write to
+ * each key.
+ */
 export function expectMemberHasWrites(
   member: string,
   found: ReadonlyMap<string, number>,

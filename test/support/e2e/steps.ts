@@ -4,7 +4,10 @@ import { etcdClusters } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { waitTimeoutSeconds } from './wait.ts';
 
-/** Waits until a cluster's `status.plan` announces an action with one of these reasons, and returns the reason. Call it before the change that causes it. */
+/**
+ * Waits until a cluster's `status.plan` announces an action with one of these reasons, and returns the reason. Call it
+ * before the change that causes it.
+ */
 export async function waitForAct({ api, namespace }: ScenarioRun, reasons: readonly string[]): Promise<string> {
   const late = AbortSignal.timeout(waitTimeoutSeconds * 1000);
   for await (const { object } of api.watch(etcdClusters, { namespace }, late)) {

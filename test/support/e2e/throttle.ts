@@ -1,17 +1,24 @@
-// Lets a scenario begin beside others only while the machine has time left: on a busy one another would only slow down all.
+// Lets a scenario begin beside others only while the machine has time left: on a busy one another would only slow down
+// all.
 import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Waits for a free slot for a scenario of this weight. Dispose of the result when that scenario has ended. */
 export type AcquireSlot = (weight?: number) => Promise<Disposable>;
 
-/** How many scenarios may run at once whatever the CPU load. If other work keeps the machine busy, waiting for idle time would never end. */
+/**
+ * How many scenarios may run at once whatever the CPU load. If other work keeps the machine busy, waiting for idle time
+ * would never end.
+ */
 const minConcurrency = 2;
 /** The share of all CPU time that must be idle before another scenario starts. */
 const minIdleFraction = 0.25;
 /** How long CPU idle time is measured before another scenario starts. */
 const idleSampleMs = 5000;
-/** The most weight that runs at once for each core. Idle time alone admits too much: a scenario can be quiet in its first minute. */
+/**
+ * The most weight that runs at once for each core. Idle time alone admits too much: a scenario can be quiet in its
+ * first minute.
+ */
 const maxWeightPerCore = 2;
 
 /**
@@ -38,7 +45,10 @@ export function createThrottle(
   };
 }
 
-/** Whether the CPUs are idle enough for another scenario. Measures for a few seconds, so that the load of the last one started shows. */
+/**
+ * Whether the CPUs are idle enough for another scenario. Measures for a few seconds, so that the load of the last one
+ * started shows.
+ */
 async function hasIdleTime(): Promise<boolean> {
   const before = processorTimes();
   await sleep(idleSampleMs);

@@ -1,4 +1,5 @@
-// Most scenarios happen to a cluster under a writer: it writes from the creation of the cluster to the end of the scenario.
+// Most scenarios happen to a cluster under a writer: it writes from the creation of the cluster to the end of the
+// scenario.
 import { checkMembers } from './check.ts';
 import { applyCluster, waitUntilSettled, type ClusterSpecInput } from './etcdcluster.ts';
 import type { ScenarioRun } from './scenario.ts';
@@ -24,7 +25,10 @@ export async function createClusterWithWriter(
   return { names, writer: await startWriter(run, cluster, options) };
 }
 
-/** Asserts that writes are still acknowledged, that each acknowledged write is on this many members, and that there was no long write outage. */
+/**
+ * Asserts that writes are still acknowledged, that each acknowledged write is on this many members, and that there was
+ * no long write outage.
+ */
 export async function expectServedThroughout(writer: Writer, members: number): Promise<void> {
   await writer.waitForWrites(50);
   expectNoOutage(await writer.verify(members));

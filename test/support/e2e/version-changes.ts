@@ -8,7 +8,10 @@ import type { ScenarioRun } from './scenario.ts';
 
 export const { '3.4': v34, '3.5': v35, '3.6': v36, '3.7': v37 } = versions.etcd;
 
-/** Edits a cluster's etcd version once, and waits until the upgrade or downgrade is complete. With more than one member, no Pod may be recreated. */
+/**
+ * Edits a cluster's etcd version once, and waits until the upgrade or downgrade is complete. With more than one member,
+ * no Pod may be recreated.
+ */
 export async function changeVersion(run: ScenarioRun, name: string, { size, version }: SizeAndVersion): Promise<void> {
   const before = uidsOf(await memberPods(run, name));
   const startedAt = performance.now();
@@ -28,7 +31,10 @@ export interface SizeAndVersion {
   readonly version: string;
 }
 
-/** Waits until a cluster is settled, and asserts that it has this size and etcd version. Resolves to the names of the members. */
+/**
+ * Waits until a cluster is settled, and asserts that it has this size and etcd version. Resolves to the names of the
+ * members.
+ */
 export async function waitForVersion(
   run: ScenarioRun,
   name: string,

@@ -14,7 +14,10 @@ export async function loseClaim(run: ScenarioRun, { metadata: { name } }: Member
   run.logProgress(`deleted the claim and the Pod of ${name}`);
 }
 
-/** Destroys the volume and deletes the Pod, but keeps the PVC. On a cluster that is not local this would orphan a disk, so the PVC is deleted instead. */
+/**
+ * Destroys the volume and deletes the Pod, but keeps the PVC. On a cluster that is not local this would orphan a disk,
+ * so the PVC is deleted instead.
+ */
 export async function loseVolume(run: ScenarioRun, pod: MemberPod): Promise<void> {
   const { api, namespace, local } = run;
   if (local === undefined) return loseClaim(run, pod);

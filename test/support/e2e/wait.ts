@@ -2,18 +2,29 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadlineMissed, InvariantViolation } from './failures.ts';
 
-/** The default timeout of a wait in a scenario. Far more than any machine needs, so that only a state that never comes fails a test. */
+/**
+ * The default timeout of a wait in a scenario. Far more than any machine needs, so that only a state that never comes
+ * fails a test.
+ */
 export const waitTimeoutSeconds = 600;
-/** The pause between polls of a wait. Not shorter: many concurrent waits strain an API server that shares two cores with everything else. */
+/**
+ * The pause between polls of a wait. Not shorter: many concurrent waits strain an API server that shares two cores with
+ * everything else.
+ */
 const pollIntervalMs = 400;
 
 /** The pause between checks of an invariant. Short, because a violation may last only a moment. */
 const fastPollIntervalMs = 200;
 
-/** The result of one poll: `is` with a value if the awaited state is reached, else `seen` with a description of the current state. */
+/**
+ * The result of one poll: `is` with a value if the awaited state is reached, else `seen` with a description of the
+ * current state.
+ */
 export type Observation<T> = { readonly is: T } | { readonly seen: string };
 
-/** Polls until the state is reached. An error of `look` counts as what was seen; an invariant violation ends the wait. */
+/**
+ * Polls until the state is reached. An error of `look` counts as what was seen; an invariant violation ends the wait.
+ */
 export async function until<T>(
   what: string,
   look: () => Promise<Observation<T>>,

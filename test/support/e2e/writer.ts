@@ -1,4 +1,5 @@
-// A client in a Pod beside the members that records its writes. Starts it, reads its progress, and verifies that no write was lost.
+// A client in a Pod beside the members that records its writes. Starts it, reads its progress, and verifies that no
+// write was lost.
 import type { Pod } from '../../../src/kube/objects.ts';
 import { getCluster } from './etcdcluster.ts';
 import { DeadlineMissed, assertInvariant, InvariantViolation } from './failures.ts';
@@ -19,7 +20,10 @@ export interface WriterProgress {
   readonly longestGap: { readonly ms: number; readonly from: string; readonly to: string };
 }
 
-/** The result of the test writer's final check: its progress, lost writes, contradictions, and what each member answered. */
+/**
+ * The result of the test writer's final check: its progress, lost writes, contradictions, and what each member
+ * answered.
+ */
 export interface WriterReport extends WriterProgress {
   readonly lost: readonly { readonly member: string; readonly key: string; readonly found: string }[];
   readonly contradictions: readonly string[];
@@ -57,22 +61,32 @@ export interface WriteAttempt {
   readonly dialing?: boolean;
 }
 
-/** Controls a client Pod that writes to etcd continuously, and verifies afterwards that no acknowledged write was lost. */
+/**
+ * Controls a client Pod that writes to etcd continuously, and verifies afterwards that no acknowledged write was lost.
+ */
 export interface Writer {
   progress(): Promise<WriterProgress>;
   /** Every write that has ended until now. */
   attempts(): Promise<readonly WriteAttempt[]>;
   /** Every write that was acknowledged until now. */
   acknowledged(): Promise<readonly TimedWrite[]>;
-  /** Ends the writing after a loss of data. Nothing is verified: the scenario judges which of these writes can be missing. */
+  /**
+   * Ends the writing after a loss of data. Nothing is verified: the scenario judges which of these writes can be
+   * missing.
+   */
   stopUnverified(): Promise<readonly TimedWrite[]>;
   /** Waits until this many more writes were acknowledged. */
   waitForWrites(count: number): Promise<void>;
-  /** Ends the writing and verifies that each acknowledged write is there, at every member that has an address: this many must answer. */
+  /**
+   * Ends the writing and verifies that each acknowledged write is there, at every member that has an address: this many
+   * must answer.
+   */
   verify(members: number): Promise<WriterReport>;
 }
 
-/** The settings of the Pod that writes to etcd during a scenario: rate, node, endpoint, credentials and reconnection. */
+/**
+ * The settings of the Pod that writes to etcd during a scenario: rate, node, endpoint, credentials and reconnection.
+ */
 export interface WriterOptions {
   /** Attempts per second: each costs every member, and what is lost shows with few as well. */
   readonly rate?: number;
@@ -95,8 +109,8 @@ export interface WriterOptions {
 }
 
 /**
- * The gap between acknowledged writes that counts as an outage: far beyond any election and reconnection. Shorter gaps are logged, and
- * evaluated only by the benchmark.
+ * The gap between acknowledged writes that counts as an outage: far beyond any election and reconnection. Shorter gaps
+ * are logged, and evaluated only by the benchmark.
  */
 const maxWriteGapMs = 60_000;
 
@@ -105,7 +119,10 @@ export function expectNoOutage({ longestGap: { ms, from } }: WriterProgress): vo
   assertInvariant(ms < maxWriteGapMs, `no write was acknowledged for ${ms} ms, from ${from}`);
 }
 
-/** Starts a Pod that writes continuously to the client Service. However the scenario ends, its acknowledged writes are verified at each member that answers. */
+/**
+ * Starts a Pod that writes continuously to the client Service. However the scenario ends, its acknowledged writes are
+ * verified at each member that answers.
+ */
 export async function startWriter(run: ScenarioRun, cluster: string, options: WriterOptions = {}): Promise<Writer> {
   const endpoint = options.endpoint ?? (await getCluster(run, cluster)).status?.endpoint ?? '';
   const name = options.name ?? `${cluster}-writer`;

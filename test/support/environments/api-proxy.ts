@@ -1,4 +1,5 @@
-// A proxy on loopback between an operator process and a real kube-apiserver. A test can see, drop and change what passes.
+// A proxy on loopback between an operator process and a real kube-apiserver. A test can see, drop and change what
+// passes.
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage } from 'node:http';
@@ -23,7 +24,9 @@ export interface ApiProxy {
   close(): void;
 }
 
-/** Starts a loopback proxy in front of kube-apiserver, in which a test can see and drop requests and rewrite responses. */
+/**
+ * Starts a loopback proxy in front of kube-apiserver, in which a test can see and drop requests and rewrite responses.
+ */
 export async function startApiProxy(server: Apiserver, options: ProxyOptions): Promise<ApiProxy> {
   const { passes = () => true, delayMs = () => 0, rewrite = (chunks) => chunks } = options;
   const config = JSON.parse(await readFile(server.kubeconfig, 'utf8'));

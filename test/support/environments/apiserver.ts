@@ -1,5 +1,6 @@
-// A real kube-apiserver on loopback over a real etcd, for contract tests and for what must be asked of the real schema machinery.
-// Nothing else runs: no controller manager, scheduler or kubelet. Whoever has the kubeconfig may do everything.
+// A real kube-apiserver on loopback over a real etcd, for contract tests and for what must be asked of the real schema
+// machinery. Nothing else runs: no controller manager, scheduler or kubelet. Whoever has the kubeconfig may do
+// everything.
 import { spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
@@ -32,7 +33,9 @@ const readyWithinMs = 60_000;
 const ensureApiserverBinaries = () =>
   ensureBinaries(['kubernetes', 'etcd-3.6'], (line) => process.stderr.write(`${line}\n`));
 
-/** Starts a real kube-apiserver with its own etcd, and resolves when it answers /readyz. Builds missing binaries first. */
+/**
+ * Starts a real kube-apiserver with its own etcd, and resolves when it answers /readyz. Builds missing binaries first.
+ */
 export async function startApiserver(): Promise<Apiserver> {
   const etcd = await startLocalEtcd((await ensureApiserverBinaries())('etcd-3.6', 'etcd'), 1);
   // For a test that ends without stopping it.
@@ -103,7 +106,10 @@ const adminToken = 'of-the-admin';
 /** The name and token of a user of the test API server who has no RBAC roles. */
 export const plainUser = { name: 'plain', token: 'of-the-plain-user' };
 
-/** Writes the key and token files of a test kube-apiserver, and returns its flags. It creates its own serving certificate in its folder. */
+/**
+ * Writes the key and token files of a test kube-apiserver, and returns its flags. It creates its own serving
+ * certificate in its folder.
+ */
 async function apiserverFlags(folder: string, url: string): Promise<string[]> {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const key = join(folder, 'service-account.key');

@@ -52,13 +52,19 @@ export interface CrdTestEnv {
   patchSpec(spec: RawSpec): Promise<ApiResponse>;
   patchStatus(status: RawSpec): Promise<ApiResponse>;
   stored(): Promise<Record<string, unknown>>;
-  /** Applies the definition and waits until it is served. `served`: the path of its objects. Default: those of EtcdClusters. */
+  /**
+   * Applies the definition and waits until it is served. `served`: the path of its objects. Default: those of
+   * EtcdClusters.
+   */
   install(object: Record<string, unknown>, served?: string): Promise<void>;
   clear(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** Starts a real kube-apiserver and installs our CRDs. Its requests are for the EtcdCluster `default/etcd`, unless another name is given. */
+/**
+ * Starts a real kube-apiserver and installs our CRDs. Its requests are for the EtcdCluster `default/etcd`, unless
+ * another name is given.
+ */
 export async function startCrdTestEnv(): Promise<CrdTestEnv> {
   const server = await startApiserver();
   const api = await rawApi(server.kubeconfig);
@@ -99,7 +105,10 @@ export async function startCrdTestEnv(): Promise<CrdTestEnv> {
   };
 }
 
-/** The validation messages of a refusal, without the server's prefixes: the invalid value, and its own text about a time zone. */
+/**
+ * The validation messages of a refusal, without the server's prefixes: the invalid value, and its own text about a time
+ * zone.
+ */
 export function validationMessages(answer: ApiResponse): string[] {
   // A negative size also offends the scale subresource, in words of its own.
   const own = answer.causes.filter((cause) => !cause.includes('should be a non-negative integer'));

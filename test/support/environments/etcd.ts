@@ -1,4 +1,5 @@
-// The test environment of the etcd contract suite: members that can be started, stopped, frozen and wiped, backed by real etcd or the fake.
+// The test environment of the etcd contract suite: members that can be started, stopped, frozen and wiped, backed by
+// real etcd or the fake.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, open, rm } from 'node:fs/promises';
@@ -128,7 +129,10 @@ export function fakeTestEnv(version: string): TestEnv {
   };
 }
 
-/** Creates a test environment of real etcd processes, each on its own loopback address with etcd's usual ports. Builds missing binaries. */
+/**
+ * Creates a test environment of real etcd processes, each on its own loopback address with etcd's usual ports. Builds
+ * missing binaries.
+ */
 export async function realEtcd(minor: Minor, ...others: readonly Minor[]): Promise<RealTestEnv> {
   return realTestEnv(versions.etcd[minor], await programsOf([minor, ...others]));
 }
@@ -144,7 +148,10 @@ async function programsOf(minors: readonly Minor[]): Promise<Map<string, string>
   return programs;
 }
 
-/** Creates a test environment that runs an early patch release of etcd 3.4. Members can also start with the later patch, and with these minors. */
+/**
+ * Creates a test environment that runs an early patch release of etcd 3.4. Members can also start with the later patch,
+ * and with these minors.
+ */
 export async function earlyPatchEtcd(...others: readonly Minor[]): Promise<RealTestEnv> {
   const [folder = ''] = await ensurePrograms([earlyEtcdRecipe()], () => undefined);
   const programs = await programsOf(['3.4', ...others]);
@@ -243,8 +250,9 @@ function spawnEtcdProcess(
     if (launched.stopped || code === 0) return;
     const { output } = launched;
     launched.exitMessage = `exit ${code ?? signal}: ${output}`;
-    // A test may expect an exit, but neither of these; what fails next would not say why. Except that etcd panics when it is asked
-    // for its status between its removal and its end, and when 3.6 finds a request of the v2 API in its log.
+    // A test may expect an exit, but neither of these; what fails next would not say why. Except that etcd panics when
+    // it is asked for its status between its removal and its end, and when 3.6 finds a request of the v2 API in its
+    // log.
     const isExpected = /failed to find local ID in cluster members|detected disallowed v2 WAL/.test(output);
     const panicked = output.includes('"level":"panic"') && !isExpected;
     if (signal !== null || panicked) process.stderr.write(`etcd ended, ${launched.exitMessage}\n`);
@@ -271,7 +279,10 @@ async function raiseAlarm(place: MemberSite, { memberID = 0n, type }: Alarm): Pr
   client.close();
 }
 
-/** The value that tests write to this key: a text that occurs nowhere else in the database file, so that it can be found and corrupted. */
+/**
+ * The value that tests write to this key: a text that occurs nowhere else in the database file, so that it can be found
+ * and corrupted.
+ */
 const valueOf = (key: string): string => `the value of ${key}`;
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');

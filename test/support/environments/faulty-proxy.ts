@@ -1,4 +1,5 @@
-// A proxy on loopback in front of the server of a store. It passes each request on as it is, unless the test has a fault for it.
+// A proxy on loopback in front of the server of a store. It passes each request on as it is, unless the test has a
+// fault for it.
 import { once } from 'node:events';
 import { createServer, request, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import type { Server, ServerResponse } from 'node:http';
@@ -35,8 +36,8 @@ export interface Tampering {
 }
 
 /**
- * What the proxy does wrong with one request. With `lostAnswer`, the store executes it, and then the connection breaks. With the other strings
- * and a `CannedResponse`, the store never gets it.
+ * What the proxy does wrong with one request. With `lostAnswer`, the store executes it, and then the connection breaks.
+ * With the other strings and a `CannedResponse`, the store never gets it.
  */
 export type Fault = 'reset' | 'silence' | 'lostAnswer' | CannedResponse | Tampering;
 /** Chooses the fault for a proxied request. Undefined forwards it unchanged. */
@@ -44,7 +45,10 @@ export type FaultInjector = (seen: ProxiedRequest) => Fault | undefined;
 /** A predicate on the HTTP requests that pass the fault-injecting proxy. */
 export type RequestMatcher = (seen: ProxiedRequest) => boolean;
 
-/** A loopback HTTP proxy in front of an object store. It records each request, and injects the faults that a test chooses. */
+/**
+ * A loopback HTTP proxy in front of an object store. It records each request, and injects the faults that a test
+ * chooses.
+ */
 export class FaultyProxy {
   /** The port of the store. */
   target = 0;

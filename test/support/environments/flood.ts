@@ -1,5 +1,6 @@
-// What a user with the role `edit` can create in one namespace: very many objects of each kind that the operator watches, each with very
-// large annotations. The API server stores one character in their place, and a proxy expands it: that saves gigabytes in the server.
+// What a user with the role `edit` can create in one namespace: very many objects of each kind that the operator
+// watches, each with very large annotations. The API server stores one character in their place, and a proxy expands
+// it: that saves gigabytes in the server.
 import {
   etcdClusters,
   etcdOperations,
@@ -20,13 +21,19 @@ import {
   type KubeObject,
 } from '../../../src/kube/objects.ts';
 
-/** The character that stands for a huge annotation until a proxy expands it. Go writes it into JSON unescaped, and no other text has it. */
+/**
+ * The character that stands for a huge annotation until a proxy expands it. Go writes it into JSON unescaped, and no
+ * other text has it.
+ */
 const placeholder = '\u007f';
 
 /** The 250 kB of filler that replace each placeholder in a response of the API server. */
 const padding = Buffer.alloc(250_000, 'x');
 
-/** Replaces each placeholder character in a response stream with 250 kB of filler, so that small stored objects arrive as huge ones. */
+/**
+ * Replaces each placeholder character in a response stream with 250 kB of filler, so that small stored objects arrive
+ * as huge ones.
+ */
 export async function* expandPlaceholders(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   for await (const chunk of chunks) {
     let from = 0;
@@ -38,7 +45,10 @@ export async function* expandPlaceholders(chunks: AsyncIterable<Buffer>): AsyncG
   }
 }
 
-/** Builds object number `n` of each watched kind for a flood test. Every second one belongs to the first cluster, and every second EtcdUser names `foreign`. */
+/**
+ * Builds object number `n` of each watched kind for a flood test. Every second one belongs to the first cluster, and
+ * every second EtcdUser names `foreign`.
+ */
 function objectsOf(namespace: string, n: number, foreign: Name): readonly (readonly [Kind<KubeObject>, object])[] {
   const name = `flood-${String(n)}`;
   const clusterName = n % 2 === 0 ? 'flood-0' : name;

@@ -13,7 +13,10 @@ export interface ForwardProxy {
   close(): Promise<void>;
 }
 
-/** Starts an HTTP forward proxy that connects only to loopback, whatever host is asked for. It requires `login` (user:password), if given. */
+/**
+ * Starts an HTTP forward proxy that connects only to loopback, whatever host is asked for. It requires `login`
+ * (user:password), if given.
+ */
 export async function startForwardProxy(login?: string): Promise<ForwardProxy> {
   const targets: string[] = [];
   const sockets = new Set<Socket>();

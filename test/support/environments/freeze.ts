@@ -6,8 +6,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 const stopsWithinMs = 20_000;
 
 /**
- * Stops a process, and resolves once none of its threads runs any more: SIGSTOP takes effect when one of them is scheduled, and on a busy
- * machine the others answer requests until then.
+ * Stops a process, and resolves once none of its threads runs any more: SIGSTOP takes effect when one of them is
+ * scheduled, and on a busy machine the others answer requests until then.
  */
 export async function freeze(pid: number): Promise<void> {
   process.kill(pid, 'SIGSTOP');

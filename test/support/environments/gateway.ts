@@ -2,7 +2,10 @@
 
 export const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-/** Posts a request to a path of etcd's JSON gateway, such as `kv/put`, and returns the parsed response. Throws with etcd's error text. */
+/**
+ * Posts a request to a path of etcd's JSON gateway, such as `kv/put`, and returns the parsed response. Throws with
+ * etcd's error text.
+ */
 export async function gateway({ host }: { readonly host: string }, path: string, body: object = {}, token = '') {
   const headers = token === '' ? {} : { authorization: token };
   const answer = await fetch(`http://${host}:2379/v3/${path}`, { method: 'POST', body: JSON.stringify(body), headers });

@@ -1,4 +1,5 @@
-// A server with the API of Google Cloud Storage behind a faulty proxy, and the metadata server that gives a Pod its identity.
+// A server with the API of Google Cloud Storage behind a faulty proxy, and the metadata server that gives a Pod its
+// identity.
 import type { Destination } from '../../../src/crd/schema/destination.ts';
 import type { FaultyTestEnv } from '../../contract/stores/outages.contract.ts';
 import { FaultyProxy, type CannedResponse, type FaultInjector, type RequestMatcher } from './faulty-proxy.ts';
@@ -30,7 +31,10 @@ const isPart: RequestMatcher = ({ method }) => method === 'PUT';
 /** Matches the request that uploads the final chunk of a resumable GCS upload. */
 const isFinalChunk: RequestMatcher = (seen) => isPart(seen) && seen.headers['content-range']?.endsWith('/*') === false;
 
-/** Starts a fake Google Cloud Storage server, its fault-injecting proxy and a mock metadata server, and points this process at them. */
+/**
+ * Starts a fake Google Cloud Storage server, its fault-injecting proxy and a mock metadata server, and points this
+ * process at them.
+ */
 export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
   const program = await storeProgram('fake-gcs-server');
   const [proxy, front, metadata] = await Promise.all([FaultyProxy.start(), FaultyProxy.start(), FaultyProxy.start()]);
@@ -74,8 +78,9 @@ export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
 }
 
 /**
- * Answers repeated upload chunks as real GCS does, which ignores bytes that it has and remembers a finished upload. The fake server would
- * append them again, and forget the upload. After a last chunk, an object has the name, from this upload or another one.
+ * Answers repeated upload chunks as real GCS does, which ignores bytes that it has and remembers a finished upload. The
+ * fake server would append them again, and forget the upload. After a last chunk, an object has the name, from this
+ * upload or another one.
  */
 function ignoringKnownParts(): FaultInjector {
   const known = new Set<string>();

@@ -7,7 +7,10 @@ import type { KeyChangesStatus, KeyRestoreOutcome } from '../../../src/crd/schem
 import { base64, gateway } from './gateway.ts';
 import type { Recording } from './recording.ts';
 
-/** The dependencies of a RestoreKeys or ListChanges agent in a test: the recording's store and TLS identity, the clock, and no progress output. */
+/**
+ * The dependencies of a RestoreKeys or ListChanges agent in a test: the recording's store and TLS identity, the clock,
+ * and no progress output.
+ */
 export function keysTools(recording: Recording): RestoreKeysTools {
   const quiet = { progress: () => undefined, stopping: new AbortController().signal, now: Date.now };
   return { ...quiet, store: recording.store, identities: '', identity: () => recording.identity() };
@@ -31,14 +34,19 @@ export const keysTask = (recording: Recording, prefix: string, revision: bigint)
   folder: join(recording.env.folder, 'scratch'),
 });
 
-/** Runs a RestoreKeys task, as a preview unless it has a `previewRevision`, and returns its outcome. Throws if it fails. */
+/**
+ * Runs a RestoreKeys task, as a preview unless it has a `previewRevision`, and returns its outcome. Throws if it fails.
+ */
 export async function compareKeys(recording: Recording, task: RestoreKeysTask, tools = {}): Promise<KeyRestoreOutcome> {
   const answer = await runRestoreKeys(task, { ...keysTools(recording), ...tools });
   if (!answer.ok || answer.outcome === undefined) throw new Error('no outcome');
   return answer.outcome;
 }
 
-/** Runs the preview of a RestoreKeys task, and returns the task with the previewed revision set, ready to write the keys. */
+/**
+ * Runs the preview of a RestoreKeys task, and returns the task with the previewed revision set, ready to write the
+ * keys.
+ */
 export const withPreviewRevision = async (recording: Recording, task: RestoreKeysTask): Promise<RestoreKeysTask> => ({
   ...task,
   previewRevision: (await compareKeys(recording, task)).comparedRevision,

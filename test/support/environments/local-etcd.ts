@@ -1,4 +1,5 @@
-// A real etcd cluster on loopback for contract tests: members that can be killed, frozen and started again. No Kubernetes, no TLS.
+// A real etcd cluster on loopback for contract tests: members that can be killed, frozen and started again. No
+// Kubernetes, no TLS.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -109,7 +110,9 @@ async function waitUntilHealthy(clientURL: string, name: string): Promise<void> 
   }
 }
 
-/** Finds this many loopback ports that are free at this moment. All are held at once, so that none is returned twice. */
+/**
+ * Finds this many loopback ports that are free at this moment. All are held at once, so that none is returned twice.
+ */
 export async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
   await Promise.all(servers.map((server) => once(server, 'listening')));

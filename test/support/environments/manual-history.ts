@@ -1,4 +1,5 @@
-// A real member whose writes go into a history by hand, so that a test decides each time, and a restore of it as the containers of the Pod do.
+// A real member whose writes go into a history by hand, so that a test decides each time, and a restore of it as the
+// containers of the Pod do.
 import { join } from 'node:path';
 import { fetchSnapshot } from '../../../src/agent/fetch-snapshot.ts';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
@@ -40,7 +41,10 @@ export async function waitUntilHealthy(env: RealTestEnv, place: MemberSite): Pro
   }
 }
 
-/** A real etcd member whose continuous backup a test writes entry by entry, without a recorder, so that it decides each timestamp. */
+/**
+ * A real etcd member whose continuous backup a test writes entry by entry, without a recorder, so that it decides each
+ * timestamp.
+ */
 export class ManualHistory {
   readonly store = new MemoryStore();
   place: MemberSite;
@@ -152,7 +156,10 @@ export class ManualHistory {
 
 type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
 
-/** What `restoreAsPod` restores and how: the snapshot, the history to replay, the revision bump, decryption keys and the clock. */
+/**
+ * What `restoreAsPod` restores and how: the snapshot, the history to replay, the revision bump, decryption keys and the
+ * clock.
+ */
 export interface RestoreOptions extends Partial<Omit<FetchTask, 'replay'>> {
   readonly replay?: DistributiveOmit<NonNullable<FetchTask['replay']>, 'copy'>;
   readonly revisionJump?: number;

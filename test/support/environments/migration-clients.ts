@@ -6,7 +6,10 @@ import type { MemberSite } from './etcd.ts';
 import { base64, gateway } from './gateway.ts';
 import type { Migration } from './migration.ts';
 
-/** Writes to the source and to the standby all the time, and records what each acknowledged. So it also plays a client that was never moved. */
+/**
+ * Writes to the source and to the standby all the time, and records what each acknowledged. So it also plays a client
+ * that was never moved.
+ */
 export class MigrationWriters implements AsyncDisposable {
   readonly acknowledged = { sources: new Set<string>(), members: new Set<string>() };
   readonly #move: Migration;
@@ -72,7 +75,10 @@ export const withTimeout = <T>(call: Promise<T>, milliseconds = 1_000): Promise<
     delay(milliseconds, undefined, { ref: false }).then(() => Promise.reject(new Error('no answer'))),
   ]);
 
-/** Starts a round-robin TCP proxy to `targets` that stands in for a Service. While `admits` gives false, it refuses new connections and keeps open ones. */
+/**
+ * Starts a round-robin TCP proxy to `targets` that stands in for a Service. While `admits` gives false, it refuses new
+ * connections and keeps open ones.
+ */
 export async function startServiceProxy(
   host: string,
   targets: () => readonly MemberSite[],

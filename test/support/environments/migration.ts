@@ -1,4 +1,5 @@
-// A live migration without Kubernetes: a real source, the feeder as a process, and real members. The test plays the operator.
+// A live migration without Kubernetes: a real source, the feeder as a process, and real members. The test plays the
+// operator.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
@@ -42,7 +43,10 @@ export interface MigrationOptions {
   readonly copyTLS?: Partial<TLSOptions>;
 }
 
-/** The shared secret with which tests authenticate to the feeder, the process that replicates a source etcd to a standby. */
+/**
+ * The shared secret with which tests authenticate to the feeder, the process that replicates a source etcd to a
+ * standby.
+ */
 export const feederKey = 'a long random text';
 
 /** A client certificate as the files of a TLS Secret: ca.crt, tls.crt and tls.key. */
@@ -52,7 +56,10 @@ export const filesOf = ({ authorities, certificate, key }: ClientIdentity) => ({
   'tls.key': key,
 });
 
-/** A test harness for live migration without Kubernetes: a real source etcd, the feeder process and real standby members. The test plays the operator. */
+/**
+ * A test harness for live migration without Kubernetes: a real source etcd, the feeder process and real standby
+ * members. The test plays the operator.
+ */
 export class Migration implements AsyncDisposable {
   readonly env: RealTestEnv;
   readonly issue: Awaited<ReturnType<typeof createIssuer>>;
@@ -280,7 +287,10 @@ export class Migration implements AsyncDisposable {
     return this.orderUntilPhase('TakenBack', { kind: 'TakeBack', ...this.switchOrderFields(operation) });
   }
 
-  /** The state of the source from a poll that the feeder starts after this call. The answer to an order can have an older one. */
+  /**
+   * The state of the source from a poll that the feeder starts after this call. The answer to an order can have an
+   * older one.
+   */
   async nextSourceState(): Promise<FeederState['source']> {
     const now = new Date().toISOString();
     return (await this.waitForState(({ source }) => source !== undefined && source.time > now)).source;

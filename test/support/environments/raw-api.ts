@@ -47,7 +47,10 @@ interface Connection {
   readonly agent: Agent;
 }
 
-/** Creates a minimal Kubernetes API client from a kubeconfig with a token, for requests that the operator's client would never send. */
+/**
+ * Creates a minimal Kubernetes API client from a kubeconfig with a token, for requests that the operator's client would
+ * never send.
+ */
 export async function rawApi(kubeconfig: string): Promise<RawApi> {
   const { clusters, users }: Kubeconfig = parse(await readFile(kubeconfig, 'utf8'));
   const { server, 'certificate-authority': authority } = clusters[0].cluster;

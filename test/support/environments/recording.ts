@@ -36,7 +36,10 @@ import { task as snapshotTask, snapshotToolsWith } from '../builders/snapshot-ta
 /** Short intervals for the continuous backup recorder in tests, with periodic hashing turned off. */
 const fastIntervals = { lookMs: 50, firstHashMs: Infinity, hashMs: Infinity, lineMs: 50, listMs: 100, againMs: 50 };
 
-/** A test harness for continuous backup: a real etcd cluster, a recorder that stores its writes, base snapshots, and their replay by real etcd. */
+/**
+ * A test harness for continuous backup: a real etcd cluster, a recorder that stores its writes, base snapshots, and
+ * their replay by real etcd.
+ */
 export class Recording implements AsyncDisposable {
   readonly env: RealTestEnv;
   readonly minor: Minor;

@@ -8,7 +8,10 @@ import type { Minor } from '../../../src/etcd/versions.ts';
 import type { MemberSite, RealTestEnv } from './etcd.ts';
 import { runRestore, startForceNewCluster } from './restores.ts';
 
-/** Rebuilds a member from an old member's data directory, as the restore Pod does. Resolves to the new member, not started, with the cluster token `new`. */
+/**
+ * Rebuilds a member from an old member's data directory, as the restore Pod does. Resolves to the new member, not
+ * started, with the cluster token `new`.
+ */
 export async function recoverAsPod(env: RealTestEnv, minor: Minor, from: string, attempts = 1): Promise<MemberSite> {
   const place = env.place(`new-${basename(from)}`);
   const { name, peerURL, host } = place;

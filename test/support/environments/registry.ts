@@ -55,7 +55,10 @@ export interface BaseImage {
   readonly images: readonly Artifact[];
 }
 
-/** Builds a tiny multi-platform OCI image: one compressed layer for each architecture, and settings as a public base image has them. */
+/**
+ * Builds a tiny multi-platform OCI image: one compressed layer for each architecture, and settings as a public base
+ * image has them.
+ */
 export function smallBaseImage(architectures: readonly string[] = ['amd64', 'arm64']): BaseImage {
   const images = architectures.map((architecture) => {
     const layer = tar([{ path: 'processor', mode: 0o644, content: { file: [Buffer.from(architecture)] } }]);

@@ -16,7 +16,10 @@ import { pidOf } from './freeze.ts';
 export const runRestore = (minor: Minor, member: RestoredMember): Promise<void> =>
   runTool(minor, snapshotRestoreCommand(member));
 
-/** Runs one etcd command of a restore with the binaries of this minor version. `host` replaces the loopback address of the Pod. */
+/**
+ * Runs one etcd command of a restore with the binaries of this minor version. `host` replaces the loopback address of
+ * the Pod.
+ */
 export async function runTool(minor: Minor, command: RestoreCommand, host = '127.0.0.1'): Promise<void> {
   const { program, args, variables } = command;
   const build = `etcd-${minor}` as const;
@@ -34,7 +37,10 @@ export const startForceNewCluster = (
   { host, ...where }: { readonly name: string; readonly copy: string; readonly host: string },
 ): Promise<AsyncDisposable> => startStandaloneEtcd(minor, forceNewClusterCommand(where), host);
 
-/** Starts the temporary etcd of a restore, on `host` instead of the Pod's loopback address. Disposing of the result kills it. */
+/**
+ * Starts the temporary etcd of a restore, on `host` instead of the Pod's loopback address. Disposing of the result
+ * kills it.
+ */
 export async function startStandaloneEtcd(
   minor: Minor,
   { args, variables }: Omit<RestoreCommand, 'program'>,

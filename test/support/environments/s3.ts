@@ -22,7 +22,10 @@ const isDownload: RequestMatcher = ({ url }) => url.includes('x-id=GetObject');
 export const s3At = (endpoint: string, more: Partial<S3Destination> = {}) =>
   ({ type: 'S3', s3: { bucket, endpoint, pathStyle: true, credentialsSecret: 'credentials', ...more } }) as const;
 
-/** Starts a real S3 server behind a fault-injecting proxy. `direct` bypasses the proxy, which reads a whole request before the store can refuse it. */
+/**
+ * Starts a real S3 server behind a fault-injecting proxy. `direct` bypasses the proxy, which reads a whole request
+ * before the store can refuse it.
+ */
 export async function startS3TestEnv(
   more: Partial<S3Destination> = {},
   way: 'direct' | 'proxy' = 'proxy',

@@ -4,7 +4,10 @@ import type { Server, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { createKube, type KubeClient, type KubeOptions } from '../../../src/kube/client.ts';
 
-/** Creates the operator's real Kubernetes client for a test's scripted HTTP server on loopback. The kubeconfig is written to `folder`. */
+/**
+ * Creates the operator's real Kubernetes client for a test's scripted HTTP server on loopback. The kubeconfig is
+ * written to `folder`.
+ */
 export async function connectToScriptedApi(
   server: Server,
   folder: string,

@@ -17,7 +17,10 @@ export interface SecureMember {
   close(): Promise<void>;
 }
 
-/** Creates a CA and certificate files with which a test member serves both http and https, and can issue certificates for its clients. */
+/**
+ * Creates a CA and certificate files with which a test member serves both http and https, and can issue certificates
+ * for its clients.
+ */
 export async function secureMember(plain: MemberSite): Promise<SecureMember> {
   const folder = await mkdtemp(join(tmpdir(), 'secure-member-'));
   const lifetime = { startsAt: Date.now() - 3_600_000, endsAt: Date.now() + 3_600_000 };

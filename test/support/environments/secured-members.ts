@@ -20,7 +20,10 @@ const identityName = 'peers.example';
 /** Overrides for the validity or the peer name of a test member's certificate. */
 type LeafChanges = Partial<Lifetime> & { readonly identity?: string };
 
-/** A test harness of three real etcd members with TLS, whose certificates, CAs and revocation lists change on disk as a kubelet changes them. */
+/**
+ * A test harness of three real etcd members with TLS, whose certificates, CAs and revocation lists change on disk as a
+ * kubelet changes them.
+ */
 export class SecuredMembers {
   readonly env: TestEnv;
   readonly places: readonly MemberSite[];
@@ -129,8 +132,8 @@ export class SecuredMembers {
   }
 
   /**
-   * Until each member answers a linearizable read. So each is connected to the leader, in both directions. What etcd says of its
-   * connections does not count: after a broken one, a member can be called inactive for ever.
+   * Until each member answers a linearizable read. So each is connected to the leader, in both directions. What etcd
+   * says of its connections does not count: after a broken one, a member can be called inactive for ever.
    */
   async waitUntilConnected(tls = true): Promise<void> {
     for (const place of this.places) {

@@ -82,10 +82,16 @@ interface StandbyOptions {
   readonly issue?: Awaited<ReturnType<typeof createIssuer>>;
 }
 
-/** The real etcd members of a test standby, with functions to restore, start and call them, and to open a raft feeder for them. */
+/**
+ * The real etcd members of a test standby, with functions to restore, start and call them, and to open a raft feeder
+ * for them.
+ */
 export type StandbyMembers = Awaited<ReturnType<typeof startStandbyMembers>>;
 
-/** Restores real standby members from one snapshot, with extra voters for a feeder, and starts them. Disposing of the result kills them. */
+/**
+ * Restores real standby members from one snapshot, with extra voters for a feeder, and starts them. Disposing of the
+ * result kills them.
+ */
 export async function startStandbyMembers(
   env: RealTestEnv,
   minor: Minor,

@@ -33,7 +33,10 @@ export interface StoreTestEnv {
 /** The name of the bucket in each test object store. */
 export const bucket = 'snapshots';
 
-/** The store retry policy of tests. It gives up soon on an outage, but not on silence, because a busy machine makes real servers slow. */
+/**
+ * The store retry policy of tests. It gives up soon on an outage, but not on silence, because a busy machine makes real
+ * servers slow.
+ */
 export const shortTimeouts: RetryPolicy = { outageMs: 1_000, silenceMs: 20_000, pauseMs: 50, stallMs: 60_000 };
 
 /** The optional volume path, CA and retry policy with which a test opens a backup store. */

@@ -21,7 +21,10 @@ spec: {{ toJson .spec }}
 {{- end }}
 `;
 
-/** Writes a Helm chart that depends on ours and has an EtcdCluster. Resolves to its new folder. The value `cluster` has the namespace and the spec. */
+/**
+ * Writes a Helm chart that depends on ours and has an EtcdCluster. Resolves to its new folder. The value `cluster` has
+ * the namespace and the spec.
+ */
 export async function umbrellaChart(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'umbrella-'));
   await mkdir(join(folder, 'templates'));
@@ -33,7 +36,10 @@ export async function umbrellaChart(): Promise<string> {
   return folder;
 }
 
-/** Sets which of our charts an umbrella chart contains. With `unlisted`, Chart.yaml has no `dependencies`, and Helm still uses the operator's chart. */
+/**
+ * Sets which of our charts an umbrella chart contains. With `unlisted`, Chart.yaml has no `dependencies`, and Helm
+ * still uses the operator's chart.
+ */
 export async function dependOn(folder: string, which: 'both' | 'operator' | 'unlisted'): Promise<void> {
   const dependencies = which === 'both' ? [operatorChart, crdChart] : [operatorChart];
   await rm(join(folder, 'charts'), { recursive: true, force: true });

@@ -14,7 +14,10 @@ export interface UnixUser {
   readonly groups?: readonly number[];
 }
 
-/** The input of the test process that accesses a backup volume: the volume's path, the Unix user, and the operations to run. */
+/**
+ * The input of the test process that accesses a backup volume: the volume's path, the Unix user, and the operations to
+ * run.
+ */
 export interface VolumeScript {
   readonly volume: string;
   readonly user?: UnixUser;

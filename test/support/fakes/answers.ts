@@ -40,7 +40,10 @@ const headerOf = ({ clusterID, memberID, log }: RunningMember): EtcdResponseHead
   raftTerm: BigInt(termOf(log)),
 });
 
-/** A fake etcd member's HashKV response for a revision, where 0 is the latest. Throws as etcd does for a compacted or future one. */
+/**
+ * A fake etcd member's HashKV response for a revision, where 0 is the latest. Throws as etcd does for a compacted or
+ * future one.
+ */
 export function dataHashOf(run: RunningMember, asked: bigint): DataHash {
   const latest = revisionOf(run.log);
   const revision = asked === 0n ? latest : asked;
@@ -57,7 +60,10 @@ export function dataHashOf(run: RunningMember, asked: bigint): DataHash {
 export const lastCompacted = (log: readonly LogEntry[]): bigint =>
   log.reduce((last, entry) => (entry.type === 'compact' ? entry.revision : last), -1n);
 
-/** The hash that a fake member kept from its compaction at this revision. Only etcd 3.5 and later keep them, and only the last ten since the process started. */
+/**
+ * The hash that a fake member kept from its compaction at this revision. Only etcd 3.5 and later keep them, and only
+ * the last ten since the process started.
+ */
 function compactionHash(run: RunningMember, revision: bigint): DataHash | undefined {
   const at = run.log.findIndex((entry) => entry.type === 'compact' && entry.revision === revision);
   if (at < run.startedAt || minorNumberOf(run.version) < 5) return undefined;
@@ -72,7 +78,10 @@ function hashOf({ disk, log }: RunningMember, revision: bigint, compactRevision:
   return { hash: createHash('sha1').update(data).digest().readUInt32BE(), revision, compactRevision };
 }
 
-/** How far a joining fake member has applied its raft log, and whether it still waits to serve. `run` is undefined where no process runs. */
+/**
+ * How far a joining fake member has applied its raft log, and whether it still waits to serve. `run` is undefined where
+ * no process runs.
+ */
 export const progressOf = (run: RunningMember | undefined): JoinProgress =>
   run === undefined
     ? { applied: 0, isWaiting: false, isCopying: false }

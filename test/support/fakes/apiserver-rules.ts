@@ -1,4 +1,5 @@
-// What the fake apiserver knows of the kinds: which fields a write may touch, what makes a new generation, how long a deletion takes.
+// What the fake apiserver knows of the kinds: which fields a write may touch, what makes a new generation, how long a
+// deletion takes.
 import { KubeError, type KubeCode } from '../../../src/errors.ts';
 import type { Name, Scope, Subresource } from '../../../src/kube/kube.ts';
 import type { Kind, KubeObject, ObjectMeta } from '../../../src/kube/objects.ts';
@@ -48,7 +49,10 @@ export function allocateClusterIP(service: StoredObject, others: readonly Stored
 /** Matches a lowercase RFC 1123 subdomain, as object names must be. */
 const dnsName = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
-/** Rejects invalid metadata of an object about to be created, as the API server does. A generated name must be filled in already. */
+/**
+ * Rejects invalid metadata of an object about to be created, as the API server does. A generated name must be filled in
+ * already.
+ */
 export function validateMetadata(kind: AnyKind, { name, generateName, namespace, resourceVersion }: ObjectMeta): void {
   if (resourceVersion) throw kubeRefusal('Invalid', 'resourceVersion should not be set on objects to be created');
   if (!name) throw kubeRefusal('Invalid', 'name or generateName is required');
@@ -60,7 +64,10 @@ export function validateMetadata(kind: AnyKind, { name, generateName, namespace,
   }
 }
 
-/** What is stored when `next` is written over `live`. A write changes either the status or the rest, and never the identity. */
+/**
+ * What is stored when `next` is written over `live`. A write changes either the status or the rest, and never the
+ * identity.
+ */
 export function applyUpdate(
   kind: AnyKind,
   live: StoredObject,
@@ -103,7 +110,10 @@ function validateImmutableFields(kind: AnyKind, live: StoredObject, next: Stored
   }
 }
 
-/** Rejects a PVC resize as the API server does: if it is unbound, shrinks, or its StorageClass is not among the `expandable` ones. */
+/**
+ * Rejects a PVC resize as the API server does: if it is unbound, shrinks, or its StorageClass is not among the
+ * `expandable` ones.
+ */
 export function validateExpansion(live: StoredObject, next: StoredObject, expandable: readonly string[]): void {
   const before = storageRequestOf(live);
   const after = storageRequestOf(next);
@@ -150,7 +160,10 @@ function fixedClaimSpec({ spec = {} }: StoredObject, live: StoredObject): unknow
   return { ...spec, volumeName, resources: undefined };
 }
 
-/** The fields of an object that a server-side apply to it or to this subresource can own. Name, UID and other identifying metadata are never among them. */
+/**
+ * The fields of an object that a server-side apply to it or to this subresource can own. Name, UID and other
+ * identifying metadata are never among them.
+ */
 export function applicableFieldsOf(object: KubeObject, subresource: Subresource | undefined): JsonObject {
   const {
     apiVersion: _,
@@ -181,7 +194,9 @@ export function graceSecondsOf({ kind, spec = {}, status = {} }: StoredObject): 
   return Number(spec['terminationGracePeriodSeconds'] ?? 30);
 }
 
-/** The finalizers of a claim whose Pods are gone, as the protection controller leaves them; undefined: nothing to do. */
+/**
+ * The finalizers of a claim whose Pods are gone, as the protection controller leaves them; undefined: nothing to do.
+ */
 export function releasedFinalizers(item: StoredObject, pods: readonly StoredObject[]): string[] | undefined {
   const { deletionTimestamp, finalizers = [], namespace, name } = item.metadata;
   if (item.kind !== 'PersistentVolumeClaim' || deletionTimestamp === undefined) return undefined;

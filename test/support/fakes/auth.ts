@@ -22,12 +22,17 @@ export const authOf = (log: readonly LogEntry[]): readonly AuthEntry[] =>
 export const passwordsOf = (log: readonly LogEntry[]): Readonly<Record<string, string | undefined>> =>
   Object.fromEntries(changesIn(log).flatMap((change) => ('user' in change ? [[change.user, change.password]] : [])));
 
-/** A change to etcd's users or roles as a client requests it, where a password can still be a seed to derive it from. */
+/**
+ * A change to etcd's users or roles as a client requests it, where a password can still be a seed to derive it from.
+ */
 export type RequestedAuthChange =
   | Exclude<AuthChange, { user: string }>
   | { readonly user: string; readonly password: string | SeededPassword | undefined };
 
-/** Converts a requested auth change to its form in the log: derives a seeded password, and drops a user's no-password option, which etcd does not show. */
+/**
+ * Converts a requested auth change to its form in the log: derives a seeded password, and drops a user's no-password
+ * option, which etcd does not show.
+ */
 function asStored(change: RequestedAuthChange): AuthChange {
   if ('entry' in change)
     return change.entry.kind === 'User' ? { ...change, entry: { kind: 'User', user: change.entry.user } } : change;
@@ -57,7 +62,9 @@ function applyAuthChange(all: readonly AuthEntry[], entry: AuthEntry, isWanted: 
   return isWanted ? [...others, entry] : others;
 }
 
-/** Whether a new auth entry replaces an existing one: it is equal, or a permission of the same role for the same keys. */
+/**
+ * Whether a new auth entry replaces an existing one: it is equal, or a permission of the same role for the same keys.
+ */
 const isReplaced = (each: AuthEntry, entry: AuthEntry): boolean =>
   deepEqual(each, entry) ||
   (each.kind === 'Permission' &&
@@ -69,7 +76,10 @@ const isPartOf = (each: AuthEntry, whole: AuthEntry): boolean =>
   (whole.kind === 'User' && 'user' in each && each.user === whole.user) ||
   (whole.kind === 'Role' && 'role' in each && each.role === whole.role);
 
-/** Builds the raft log entry for an auth change, or throws where etcd refuses it. Adds to `violations` what no operator may do. */
+/**
+ * Builds the raft log entry for an auth change, or throws where etcd refuses it. Adds to `violations` what no operator
+ * may do.
+ */
 export function authLogEntry(
   run: RunningMember,
   asked: RequestedAuthChange,

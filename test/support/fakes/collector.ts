@@ -1,8 +1,12 @@
-// What the garbage collector of Kubernetes does with what it sees: in the background, in the foreground, and with cascade=orphan. Pure.
+// What the garbage collector of Kubernetes does with what it sees: in the background, in the foreground, and with
+// cascade=orphan. Pure.
 import type { ObjectMeta } from '../../../src/kube/objects.ts';
 import type { StoredObject } from './apiserver-rules.ts';
 
-/** The changes of one pass of the fake Kubernetes garbage collector: owner references to drop, objects to delete, finalizers to remove. */
+/**
+ * The changes of one pass of the fake Kubernetes garbage collector: owner references to drop, objects to delete,
+ * finalizers to remove.
+ */
 export interface GarbageCollection {
   /** Objects, and the owners that they are left with. */
   readonly disowned: readonly {
@@ -14,7 +18,10 @@ export interface GarbageCollection {
   readonly released: readonly { readonly item: StoredObject; readonly left: readonly string[] }[];
 }
 
-/** Computes one pass of the Kubernetes garbage collector over these objects, for background, foreground and orphan deletion. */
+/**
+ * Computes one pass of the Kubernetes garbage collector over these objects, for background, foreground and orphan
+ * deletion.
+ */
 export function collectGarbage(items: readonly StoredObject[]): GarbageCollection {
   const orphaning = items.filter((item) => isDeleting(item, 'orphan'));
   const foreground = items.filter((item) => isDeleting(item, 'foregroundDeletion'));
@@ -42,7 +49,10 @@ const isDeleting = ({ metadata }: StoredObject, finalizer: string): boolean =>
 /** The owner references of a Kubernetes object. */
 const ownersOf = ({ metadata }: StoredObject) => metadata.ownerReferences ?? [];
 
-/** Whether the garbage collector must delete an object: each of its owners is gone, or waits for it in a foreground deletion. */
+/**
+ * Whether the garbage collector must delete an object: each of its owners is gone, or waits for it in a foreground
+ * deletion.
+ */
 function isGarbage(items: readonly StoredObject[], foreground: readonly StoredObject[], item: StoredObject): boolean {
   const owners = ownersOf(item);
   const stays = ({ uid }: { readonly uid: string }) =>

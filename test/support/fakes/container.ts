@@ -6,7 +6,10 @@ import type { Pod } from '../../../src/kube/objects.ts';
 /** The image of a Pod's first container. */
 export const imageOf = (pod: Pod): string => pod.spec?.containers[0]?.image ?? '';
 
-/** Reads etcd's start options from a member Pod's flags and image tag: name, peer URL, version, snapshot count and quota. */
+/**
+ * Reads etcd's start options from a member Pod's flags and image tag: name, peer URL, version, snapshot count and
+ * quota.
+ */
 export function startOptionsFromPod(pod: Pod) {
   const { args = [], image = '' } = pod.spec?.containers?.[0] ?? {};
   const value = (flag: string) => args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? '';
@@ -21,7 +24,10 @@ export function startOptionsFromPod(pod: Pod) {
   };
 }
 
-/** Reads etcd's start options, such as initial cluster, state and token, from the environment variables in a member's ticket ConfigMap. */
+/**
+ * Reads etcd's start options, such as initial cluster, state and token, from the environment variables in a member's
+ * ticket ConfigMap.
+ */
 export const startOptionsFromTicket = (ticket: Readonly<Record<string, string>>) => ({
   initialCluster: ticket[ticketKeys.initialCluster] ?? '',
   state: ticket[ticketKeys.state] === 'new' ? ('new' as const) : ('existing' as const),

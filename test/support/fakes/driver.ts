@@ -3,8 +3,8 @@ import { claimKind, podKind, volumeKind, type Claim, type KubeObject } from '../
 import type { OtherClient } from './kube.ts';
 
 /**
- * How the fake CSI driver expands a volume. `NewPod`: the file system grows only when remounted. `Never`: nothing happens, and nothing is
- * reported. An object: it fails with this error.
+ * How the fake CSI driver expands a volume. `NewPod`: the file system grows only when remounted. `Never`: nothing
+ * happens, and nothing is reported. An object: it fails with this error.
  */
 export type ExpansionBehavior = 'Online' | 'NewPod' | 'Never' | { readonly error: string; readonly infeasible?: true };
 

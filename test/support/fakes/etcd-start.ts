@@ -1,4 +1,5 @@
-// What etcd does when it starts: data on the disk decides; an empty disk bootstraps or joins, or the process exits. Fake, for FakeEtcd.
+// What etcd does when it starts: data on the disk decides; an empty disk bootstraps or joins, or the process exits.
+// Fake, for FakeEtcd.
 import { createHash } from 'node:crypto';
 import type { MemberListEntry } from '../../../src/etcd/etcd.ts';
 import type { FakeDisk, Identity, RunningMember } from './raft-log.ts';
@@ -25,14 +26,20 @@ export interface StartOptions {
   readonly quota?: number;
 }
 
-/** The outcome of starting a fake etcd: the running member and the safety rules that its start violated, or its exit message. */
+/**
+ * The outcome of starting a fake etcd: the running member and the safety rules that its start violated, or its exit
+ * message.
+ */
 export type StartResult =
   { readonly run: RunningMember; readonly violations: readonly string[] } | { readonly exit: string };
 
 /** Derives a fake member ID from a peer URL and the cluster token. */
 export const memberIDOf = (peerURL: string, token: string): bigint => hash(`${peerURL} ${token}`);
 
-/** Starts a fake etcd process as the real one would: it restarts from the data on its disk, or bootstraps or joins from an empty disk, or exits. */
+/**
+ * Starts a fake etcd process as the real one would: it restarts from the data on its disk, or bootstraps or joins from
+ * an empty disk, or exits.
+ */
 export function joinOrBootstrap(options: StartOptions, raft: FakeRaft): StartResult {
   const { disk } = options;
   if ([...raft.running.values()].some((run) => run.disk === disk && run.diskKeepsIt)) {
@@ -55,7 +62,9 @@ interface ResolvedIdentity {
   readonly joined: readonly MemberListEntry[];
 }
 
-/** Starts a fake member from the data on its disk. It exits if it was removed, or if its version cannot use that data. */
+/**
+ * Starts a fake member from the data on its disk. It exits if it was removed, or if its version cannot use that data.
+ */
 function restart(identity: Identity, { disk, version }: StartOptions): ResolvedIdentity | { readonly exit: string } {
   const known = membershipOf({ log: disk.log, joined: [] });
   const why = startRefusal(version, disk);
@@ -109,7 +118,10 @@ function bootstrap(
   return { identity: { clusterID, memberID, name: options.name, peerURL: options.peerURL }, joined: members };
 }
 
-/** Gets a fake member's identity from a peer of an existing cluster. It exits without a peer, or if the version or the member list does not match. */
+/**
+ * Gets a fake member's identity from a peer of an existing cluster. It exits without a peer, or if the version or the
+ * member list does not match.
+ */
 function join(
   options: StartOptions,
   listed: InitialCluster,
@@ -130,7 +142,10 @@ function join(
   return { identity, joined: members };
 }
 
-/** Describes what is unsafe about this start of a member, such as an empty or older disk: etcd would not notice, and the cluster would lose writes. */
+/**
+ * Describes what is unsafe about this start of a member, such as an empty or older disk: etcd would not notice, and the
+ * cluster would lose writes.
+ */
 function startViolations(options: StartOptions, identity: Identity, raft: FakeRaft): string[] {
   const who = `${identity.name} (${identity.memberID.toString(16)})`;
   const found: string[] = [];

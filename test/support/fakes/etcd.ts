@@ -1,5 +1,6 @@
-// An etcd in memory behind the Etcd interface, keyed by host: for tests of the operator's loop, and held to the same contract suite as
-// the real one. Time passes by tick(); an answer that real etcd would let time out comes at once, as DeadlineExceeded.
+// An etcd in memory behind the Etcd interface, keyed by host: for tests of the operator's loop, and held to the same
+// contract suite as the real one. Time passes by tick(); an answer that real etcd would let time out comes at once, as
+// DeadlineExceeded.
 import type {
   Alarm,
   DataHash,
@@ -31,7 +32,10 @@ import {
   type CopyDisk,
 } from './raft.ts';
 
-/** The timing of the fake etcd, in ticks: how long a learner takes to catch up, and how long voters must be connected before a membership change. */
+/**
+ * The timing of the fake etcd, in ticks: how long a learner takes to catch up, and how long voters must be connected
+ * before a membership change.
+ */
 export interface FakeEtcdSettings {
   /** Ticks until a learner has all of the leader's log. */
   readonly learnerTicks?: number;
@@ -42,7 +46,10 @@ export interface FakeEtcdSettings {
 /** The message with which etcd exits after its member was removed from the cluster. */
 const removedMessage = 'the member has been permanently removed from the cluster';
 
-/** In-memory etcd members behind the `Etcd` interface, for tests of the reconcile loop. They advance by `tick()`, and record unsafe operator actions. */
+/**
+ * In-memory etcd members behind the `Etcd` interface, for tests of the reconcile loop. They advance by `tick()`, and
+ * record unsafe operator actions.
+ */
 export class FakeEtcd implements Etcd {
   /** What no operator may ever do; a test asserts that it is empty. */
   violations: string[] = [];
@@ -81,7 +88,9 @@ export class FakeEtcd implements Etcd {
     return fork;
   }
 
-  /** Starts an etcd process. As the real one it may run and yet not answer: clients are served once there is a leader. */
+  /**
+   * Starts an etcd process. As the real one it may run and yet not answer: clients are served once there is a leader.
+   */
   start(options: StartOptions): 'running' | { readonly exit: string } {
     if (this.#raft.running.has(options.host)) throw new Error(`an etcd runs on ${options.host} already: stop it first`);
     this.exits.delete(options.host);
@@ -125,7 +134,10 @@ export class FakeEtcd implements Etcd {
     this.#lies.set(host, members);
   }
 
-  /** The actual state, whoever can see it: the voters in the leader's list, and the hosts of those that are connected to it and reachable by clients. */
+  /**
+   * The actual state, whoever can see it: the voters in the leader's list, and the hosts of those that are connected to
+   * it and reachable by clients.
+   */
   truth(): { readonly leads: boolean; readonly voters: readonly string[]; readonly serving: readonly string[] } {
     const leader = [...this.#raft.running.values()].find((run) => run.leads);
     if (leader === undefined) return { leads: false, voters: [], serving: [] };
@@ -177,7 +189,10 @@ export class FakeEtcd implements Etcd {
     return revisionOf(run.log);
   }
 
-  /** Acknowledged writes that a running member doesn't have, as sentences. Call it after enough ticks for all to catch up. */
+  /**
+   * Acknowledged writes that a running member doesn't have, as sentences. Call it after enough ticks for all to catch
+   * up.
+   */
   missingWrites(): string[] {
     return [...this.#raft.running.values()].flatMap((run) => {
       const keys = new Set(run.log.map((entry) => (entry.type === 'write' ? entry.key : '')));

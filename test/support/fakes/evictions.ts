@@ -12,7 +12,9 @@ export interface BudgetUpdate {
 /** The counters in a PodDisruptionBudget's status that decide an eviction. */
 type BudgetCounters = Required<Pick<NonNullable<DisruptionBudgetObject['status']>, keyof typeof initialStatus>>;
 
-/** The budget's status after this Pod is evicted, or undefined if the eviction does not count. Throws if it is refused. */
+/**
+ * The budget's status after this Pod is evicted, or undefined if the eviction does not count. Throws if it is refused.
+ */
 export function applyEviction(budgets: readonly DisruptionBudgetObject[], pod: Pod): BudgetUpdate | undefined {
   const [budget, second] = budgets.filter((each) => coversPod(each, pod));
   if (second !== undefined) throw kubeRefusal('Invalid', 'This pod has more than one PodDisruptionBudget');
@@ -40,7 +42,10 @@ function refusalReason({ metadata }: DisruptionBudgetObject, status: BudgetCount
 /** The name of a Pod or PodDisruptionBudget. */
 const nameOf = ({ metadata }: DisruptionBudgetObject | Pod): string => metadata?.name ?? '';
 
-/** The PodDisruptionBudget status that the disruption controller computes soon after each change. Terminating Pods are dropped from `disruptedPods`. */
+/**
+ * The PodDisruptionBudget status that the disruption controller computes soon after each change. Terminating Pods are
+ * dropped from `disruptedPods`.
+ */
 export function budgetStatusOf(budget: DisruptionBudgetObject, pods: readonly Pod[]) {
   const over = pods.filter((pod) => coversPod(budget, pod));
   const staying = over.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);

@@ -1,4 +1,5 @@
-// The feeders of a standby and their source, for the tests of the whole loop. Each feeder Pod is a process that starts without state.
+// The feeders of a standby and their source, for the tests of the whole loop. Each feeder Pod is a process that starts
+// without state.
 import type { FeederEndpoint, FeederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import type {
   AddressedOrder,
@@ -24,7 +25,10 @@ interface FeederEnv extends SwitchEnv {
   readonly now: number;
 }
 
-/** The in-memory state of one fake feeder: its base snapshot, the standby that it replicates to, the revision reached, and why it halted. */
+/**
+ * The in-memory state of one fake feeder: its base snapshot, the standby that it replicates to, the revision reached,
+ * and why it halted.
+ */
 interface FeederProcess {
   readonly base?: StandbyBase | undefined;
   readonly copy?: StandbyTarget | undefined;
@@ -33,7 +37,10 @@ interface FeederProcess {
   readonly halt?: FeederState['halt'];
 }
 
-/** Simulates the source etcd of a standby cluster and the feeder Pods that replicate from it, for tests of the reconcile loop. */
+/**
+ * Simulates the source etcd of a standby cluster and the feeder Pods that replicate from it, for tests of the reconcile
+ * loop.
+ */
 export class FakeFeeders implements FeederClient {
   source: Omit<SourceState, 'time'> = {
     clusterID: 'abc',

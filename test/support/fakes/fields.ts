@@ -1,4 +1,5 @@
-// Field merging for the fake apiserver: merge patch, and server-side apply with ownership by path. Pure; knows no kinds.
+// Field merging for the fake apiserver: merge patch, and server-side apply with ownership by path. Pure; knows no
+// kinds.
 
 export type Json = null | boolean | number | string | Json[] | JsonObject;
 
@@ -69,7 +70,10 @@ interface ApplyOptions {
   readonly made?: Json | undefined;
 }
 
-/** Does a forced server-side apply. Removes each field that the manager set before, omits now, and shares with no other manager. */
+/**
+ * Does a forced server-side apply. Removes each field that the manager set before, omits now, and shares with no other
+ * manager.
+ */
 export function applyFields(
   live: JsonObject,
   applied: JsonObject,
@@ -89,7 +93,9 @@ export function applyFields(
   return isObject(result) ? result : {};
 }
 
-/** Merges an applied value into the live one: objects by field, keyed lists by element. All other values are replaced. */
+/**
+ * Merges an applied value into the live one: objects by field, keyed lists by element. All other values are replaced.
+ */
 function mergeApplied(live: Json | undefined, applied: Json, field: string): Json {
   if (isObject(applied)) {
     const result: JsonObject = isObject(live) ? { ...live } : {};
@@ -99,7 +105,10 @@ function mergeApplied(live: Json | undefined, applied: Json, field: string): Jso
   return isArray(applied) && isArray(live) ? mergeLists(live, applied, field) : applied;
 }
 
-/** Merges an applied list into the live one by its merge key, or replaces it if it has none. Applied elements come last, in their applied order. */
+/**
+ * Merges an applied list into the live one by its merge key, or replaces it if it has none. Applied elements come last,
+ * in their applied order.
+ */
 function mergeLists(live: readonly Json[], applied: Json[], field: string): Json[] {
   if (mergeKeyOf(field, applied) === undefined) return applied;
   const isSame = (a: Json, b: Json) => elementName(field, a) === elementName(field, b);

@@ -10,7 +10,10 @@ export type ImageBehavior = { readonly version: string } | { readonly reason: st
 /** Whether a Pod is an image check Pod, which pulls etcd images and prints their versions. */
 export const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;
 
-/** Simulates how image check Pods are scheduled and run: each container reports its etcd version, or fails to pull its image. */
+/**
+ * Simulates how image check Pods are scheduled and run: each container reports its etcd version, or fails to pull its
+ * image.
+ */
 export class FakeImages {
   readonly #kube: OtherClient;
   /** The nodes have no place for one more Pod. */

@@ -52,7 +52,9 @@ export interface FakeKubeOptions extends ServerOptions {
   readonly afterWrite?: (write: Write) => void;
 }
 
-/** The fake Kubernetes client for everybody but the operator, such as kubelets and users. It can do more than `Kube`. */
+/**
+ * The fake Kubernetes client for everybody but the operator, such as kubelets and users. It can do more than `Kube`.
+ */
 export interface OtherClient extends Kube {
   /** As the kubelet at the end of a Pod: it is gone at once. */
   remove<T extends KubeObject>(kind: Kind<T>, at: Name): void;
@@ -62,7 +64,10 @@ export interface OtherClient extends Kube {
   deleteBy<T extends KubeObject>(kind: Kind<T>, at: Name, propagation: Propagation): void;
 }
 
-/** The operator's Kubernetes client over an in-memory API server. It records writes, and lets a test fail or forbid calls. */
+/**
+ * The operator's Kubernetes client over an in-memory API server. It records writes, and lets a test fail or forbid
+ * calls.
+ */
 export class FakeKube implements Kube {
   readonly #options: FakeKubeOptions;
   readonly #server: FakeServer;

@@ -1,5 +1,6 @@
-// A fake scheduler, volume binder and kubelets over FakeKube and FakeEtcd: what Kubernetes does between two observations of the operator. One sync() takes
-// every Pod one step further. It is stricter than a real kubelet: a container that waits for its ticket is retried only when its Pod is touched.
+// A fake scheduler, volume binder and kubelets over FakeKube and FakeEtcd: what Kubernetes does between two
+// observations of the operator. One sync() takes every Pod one step further. It is stricter than a real kubelet: a
+// container that waits for its ticket is retried only when its Pod is touched.
 import type { RestoredPoint } from '../../../src/agent/protocol/replay-task.ts';
 import { ticketName } from '../../../src/controllers/cluster/desired/names.ts';
 import { annotations } from '../../../src/crd/labels.ts';
@@ -26,10 +27,16 @@ import { withResources, type ResizeBehavior } from './resize.ts';
 import { isRestorePod, restoreTo } from './restore.ts';
 import { enterCrashLoop, terminatedState, statusOf, type ContainerExit, type Sandbox } from './sandbox.ts';
 
-/** Why a Pod does not start: the scheduler's message if it gets no node, or the kubelet's if its container does not start. */
+/**
+ * Why a Pod does not start: the scheduler's message if it gets no node, or the kubelet's if its container does not
+ * start.
+ */
 export type StartBlocker = { readonly unschedulable: string } | { readonly reason: string; readonly message: string };
 
-/** Simulates the scheduler, the volume binder and all kubelets, and runs member Pods in `FakeEtcd`. Each `sync()` takes every Pod one step further. */
+/**
+ * Simulates the scheduler, the volume binder and all kubelets, and runs member Pods in `FakeEtcd`. Each `sync()` takes
+ * every Pod one step further.
+ */
 export class FakeKubelet {
   /** Pods are spread over so many, and come back to the node where they were. */
   nodes = 1;
@@ -39,7 +46,9 @@ export class FakeKubelet {
   brokenRestore: Pod['status'];
   /** What a Pod that replays a history says about its result. */
   reached: RestoredPoint = { revision: '4' };
-  /** Label `zone` of each node, by name. A Pod gets no node where its selector asks for another than its volume is in. */
+  /**
+   * Label `zone` of each node, by name. A Pod gets no node where its selector asks for another than its volume is in.
+   */
   zones: Readonly<Record<string, string>> = {};
   readonly #kube: OtherClient;
   readonly #etcd: FakeEtcd;
@@ -97,7 +106,10 @@ export class FakeKubelet {
     for (const pod of found) await this.#syncPod(pod);
   }
 
-  /** Keeps a member's Pod from starting, even from waiting for its ticket: its image cannot be pulled, or no node has room. */
+  /**
+   * Keeps a member's Pod from starting, even from waiting for its ticket: its image cannot be pulled, or no node has
+   * room.
+   */
   break(member: string, why?: StartBlocker): void {
     this.#broken.set(member, why);
   }
@@ -352,7 +364,9 @@ export class FakeKubelet {
   }
 }
 
-/** Whether a member's container cannot start because its ticket, the ConfigMap with its bootstrap settings, is missing. */
+/**
+ * Whether a member's container cannot start because its ticket, the ConfigMap with its bootstrap settings, is missing.
+ */
 const isAwaitingTicket = ({ state }: Sandbox): boolean => state?.waiting?.reason === 'CreateContainerConfigError';
 
 /** Wraps a spec or status in a patch for a Kubernetes object. */

@@ -1,4 +1,5 @@
-// FakeEtcd as one operator sees it where members ask for no certificate: they want a token. The operator's own code decides when it logs in.
+// FakeEtcd as one operator sees it where members ask for no certificate: they want a token. The operator's own code
+// decides when it logs in.
 import { readOperatorCredentials } from '../../../src/controllers/certificates/credentials.ts';
 import { podFacts, type PodFacts } from '../../../src/controllers/cluster/observed/pod.ts';
 import { EtcdError } from '../../../src/errors.ts';
@@ -28,7 +29,10 @@ export function acceptsRootPassword(log: readonly LogEntry[], { user, password }
   return last !== undefined && 'password' in last && last.password === btoa(password) && isRoot(log, user);
 }
 
-/** Adds password logins and auth tokens to `FakeEtcd`, for members that ask for no client certificate. The operator's real code decides when to log in. */
+/**
+ * Adds password logins and auth tokens to `FakeEtcd`, for members that ask for no client certificate. The operator's
+ * real code decides when to log in.
+ */
 export class FakeLogins {
   /** The user of each login that has reached etcd. */
   readonly tried: string[] = [];

@@ -1,5 +1,6 @@
-// What the SecurityContextConstraint restricted-v2 of OpenShift does with users and groups, as two policies. The first gives each container
-// without a user the first number of the namespace, and the Pod the same number as fsGroup. The second refuses other numbers.
+// What the SecurityContextConstraint restricted-v2 of OpenShift does with users and groups, as two policies. The first
+// gives each container without a user the first number of the namespace, and the Pod the same number as fsGroup. The
+// second refuses other numbers.
 
 /** The first UID of the range that the simulated OpenShift assigns to the namespace. */
 export const platformUser = 1_000_680_000;
@@ -8,7 +9,10 @@ export const platformUser = 1_000_680_000;
 const unusableProviderMessages = (...names: readonly string[]): readonly string[] =>
   names.map((name) => `provider "${name}": Forbidden: not usable by user or serviceaccount`);
 
-/** The message with which OpenShift refuses a Pod: it lists all SecurityContextConstraints, with these causes for restricted-v2. */
+/**
+ * The message with which OpenShift refuses a Pod: it lists all SecurityContextConstraints, with these causes for
+ * restricted-v2.
+ */
 export const refusalFor = (...causes: readonly string[]): string =>
   `unable to validate against any security context constraint: [${[
     ...unusableProviderMessages('anyuid', 'pipelines-scc'),
@@ -58,7 +62,10 @@ const hasUserInRange = (list: string): string =>
   `object.spec.?${list}.orValue([]).all(c, [c.?securityContext.?runAsUser.orValue(object.spec.?securityContext.?runAsUser.orValue(0))]` +
   `.all(user, user >= ${platformUser} && user < ${platformUser + 10_000}))`;
 
-/** A ValidatingAdmissionPolicy spec that refuses a runAsUser or fsGroup which is not the namespace's, as OpenShift's restricted-v2 does. */
+/**
+ * A ValidatingAdmissionPolicy spec that refuses a runAsUser or fsGroup which is not the namespace's, as OpenShift's
+ * restricted-v2 does.
+ */
 export const refuseOtherUsersPolicy = {
   validations: [
     [`${hasUserInRange('initContainers')} && ${hasUserInRange('containers')}`, wrongUserMessage],

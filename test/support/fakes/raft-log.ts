@@ -2,7 +2,10 @@
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
 import type { MemberListEntry } from '../../../src/etcd/etcd.ts';
 
-/** A change to the fake etcd's authentication: an entry such as a user or role is added or removed, or a password is set. */
+/**
+ * A change to the fake etcd's authentication: an entry such as a user or role is added or removed, or a password is
+ * set.
+ */
 export type AuthChange =
   | { readonly entry: AuthEntry; readonly isWanted: boolean }
   /** In base64. Absent: a random one. */

@@ -1,11 +1,15 @@
-// The model behind FakeEtcd: logs on disks, members that run, who leads and what is replicated. One tick is about a second of real etcd.
-// It keeps raft's promises (a majority holds what was acknowledged, the longest log leads), not its messages.
+// The model behind FakeEtcd: logs on disks, members that run, who leads and what is replicated. One tick is about a
+// second of real etcd. It keeps raft's promises (a majority holds what was acknowledged, the longest log leads), not
+// its messages.
 import { checkKeyPrefix } from '../../../src/etcd/check-keys.ts';
 import type { MemberListEntry } from '../../../src/etcd/etcd.ts';
 import { type LogEntry, FakeDisk, type RunningMember } from './raft-log.ts';
 import { versionEntries } from './versions.ts';
 
-/** Copies a fake disk when a test environment is forked. Each disk is copied once, so that a process and its kubelet still share it. */
+/**
+ * Copies a fake disk when a test environment is forked. Each disk is copied once, so that a process and its kubelet
+ * still share it.
+ */
 export type CopyDisk = (disk: FakeDisk) => FakeDisk;
 
 /** Creates a function that copies fake disks, and returns the same copy whenever it gets the same disk. */
@@ -67,10 +71,16 @@ export function isQuorum(leader: RunningMember, holders: readonly RunningMember[
   return voters.filter(({ id }) => holders.some((each) => each.memberID === id)).length > voters.length / 2;
 }
 
-/** The raft model behind `FakeEtcd`: elections, replication and partitions, tick by tick. It keeps raft's guarantees, but has no messages. */
+/**
+ * The raft model behind `FakeEtcd`: elections, replication and partitions, tick by tick. It keeps raft's guarantees,
+ * but has no messages.
+ */
 export class FakeRaft {
   readonly running = new Map<string, RunningMember>();
-  /** Above 0, the raft snapshot of each new learner has its first announcement already. The learner repeats it after so many ticks. */
+  /**
+   * Above 0, the raft snapshot of each new learner has its first announcement already. The learner repeats it after so
+   * many ticks.
+   */
   announcementTicks = 0;
   cut = new Set<string>();
   /** Entries that a host stays behind by. */
@@ -114,7 +124,10 @@ export class FakeRaft {
     for (const entry of servers.length < all ? [] : versionEntries(leader, servers)) this.append(leader, entry);
   }
 
-  /** The members that this one has a connection to, itself included: known to it, running, and neither of the two cut off. */
+  /**
+   * The members that this one has a connection to, itself included: known to it, running, and neither of the two cut
+   * off.
+   */
   connected(run: RunningMember): readonly RunningMember[] {
     return membershipOf(run).members.flatMap((member) => this.#reachable(run, member) ?? []);
   }
@@ -144,7 +157,8 @@ export class FakeRaft {
   }
 
   #reachable(run: RunningMember, member: MemberListEntry): RunningMember | undefined {
-    // Two members are connected if one of them finds the other: where it listens, http or https, and where it is listed can differ.
+    // Two members are connected if one of them finds the other: where it listens, http or https, and where it is listed
+    // can differ.
     const finds = (from: RunningMember, to: RunningMember) =>
       membershipOf(from).members.some(({ id, peerURLs }) => id === to.memberID && peerURLs.includes(to.peerURL));
     const other = [...this.running.values()].find(
@@ -179,7 +193,9 @@ export class FakeRaft {
     return isVoter && this.connectedVoters(run, 0) > voters.length / 2;
   }
 
-  /** The longest log of a later term leads, then the lower ID: so a majority can't be led by one that misses something. */
+  /**
+   * The longest log of a later term leads, then the lower ID: so a majority can't be led by one that misses something.
+   */
   #mayLead(run: RunningMember): boolean {
     if (!this.#hasQuorum(run) || this.connected(run).some((other) => other.leads)) return false;
     const voters = new Set(votersOf(run).map((member) => member.id));

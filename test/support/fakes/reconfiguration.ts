@@ -4,7 +4,10 @@ import { etcdRefusal } from './etcd-errors.ts';
 import type { RunningMember } from './raft-log.ts';
 import { votersOf, type FakeRaft } from './raft.ts';
 
-/** Throws as etcd's strict reconfiguration check does, unless a quorum of voters has been connected for some ticks. Before 3.5.30 and 3.6.11: all voters. */
+/**
+ * Throws as etcd's strict reconfiguration check does, unless a quorum of voters has been connected for some ticks.
+ * Before 3.5.30 and 3.6.11: all voters.
+ */
 export function assertMayReconfigure(
   raft: FakeRaft,
   run: RunningMember,

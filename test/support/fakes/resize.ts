@@ -9,7 +9,10 @@ import type { Sandbox } from './sandbox.ts';
 /** The resource requests and limits of a Pod's first container. */
 const resourcesIn = ({ spec }: Pod): Resources => spec?.containers[0]?.resources ?? {};
 
-/** The Pod after a write to its `resize` subresource: only the first container's resources are taken from `next`. Throws if the QoS class would change. */
+/**
+ * The Pod after a write to its `resize` subresource: only the first container's resources are taken from `next`. Throws
+ * if the QoS class would change.
+ */
 export function resized(live: StoredObject, next: StoredObject): StoredObject {
   const pod: Pod = jsonClone(live);
   const resources = resourcesIn(jsonClone(next));
@@ -22,7 +25,10 @@ export function resized(live: StoredObject, next: StoredObject): StoredObject {
 /** How the fake kubelet answers each in-place Pod resize. `never`: not at all, as before Kubernetes 1.33. */
 export type ResizeBehavior = 'never' | 'done' | 'Deferred' | 'Infeasible';
 
-/** Adds the outcome of an in-place resize to a Pod status: the container's actual resources, and PodResizePending if they differ from the spec. */
+/**
+ * Adds the outcome of an in-place resize to a Pod status: the container's actual resources, and PodResizePending if
+ * they differ from the spec.
+ */
 export function withResources(pod: Pod, status: Pod['status'], sandbox: Sandbox, how: ResizeBehavior): Pod['status'] {
   if (how === 'never') return status;
   const asked = resourcesIn(pod);

@@ -1,5 +1,5 @@
-// What the Pod of a restore does to a volume: afterwards, the disk has the data of the snapshot, or of an old member, and the identity that the
-// command gives it. Another Pod only reads how far the log of an old member goes.
+// What the Pod of a restore does to a volume: afterwards, the disk has the data of the snapshot, or of an old member,
+// and the identity that the command gives it. Another Pod only reads how far the log of an old member goes.
 import type { RestoredPoint } from '../../../src/agent/protocol/replay-task.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
@@ -13,7 +13,10 @@ export const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[l
 /** The writes in the snapshot that every fake restore Pod restores. */
 export const snapshotEntries: readonly LogEntry[] = ['old-1', 'old-2', 'old-3'].map((key) => ({ type: 'write', key }));
 
-/** Simulates a restore Pod: fills an empty fake disk from the snapshot or a survivor's disk, or only reads the log's end. Returns the Pod's final status. */
+/**
+ * Simulates a restore Pod: fills an empty fake disk from the snapshot or a survivor's disk, or only reads the log's
+ * end. Returns the Pod's final status.
+ */
 export function restoreTo(
   disk: FakeDisk,
   pod: Pod,

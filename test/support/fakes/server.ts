@@ -1,5 +1,6 @@
-// An apiserver in memory, with the behaviour that the operator depends on and nothing else; test/contract holds it to a real one.
-// What other controllers do of themselves is here too: garbage collection (collector.ts), and claims kept while a Pod uses them.
+// An apiserver in memory, with the behaviour that the operator depends on and nothing else; test/contract holds it to a
+// real one. What other controllers do of themselves is here too: garbage collection (collector.ts), and claims kept
+// while a Pod uses them.
 import { KubeError } from '../../../src/errors.ts';
 import type { Name, Patch, Scope, Subresource } from '../../../src/kube/kube.ts';
 import { disruptionBudgetKind, podKind, type KubeObject } from '../../../src/kube/objects.ts';
@@ -52,7 +53,10 @@ interface Stored {
   readonly owners: FieldOwners;
 }
 
-/** An in-memory Kubernetes API server with the behaviour that the operator depends on, including garbage collection and PVC protection. */
+/**
+ * An in-memory Kubernetes API server with the behaviour that the operator depends on, including garbage collection and
+ * PVC protection.
+ */
 export class FakeServer {
   readonly history: FakeWatchHistory;
   readonly #options: ServerOptions;

@@ -1,9 +1,13 @@
-// How full the databases of FakeEtcd are, and its alarms. The data is the same on all members, and each has a file of its own.
+// How full the databases of FakeEtcd are, and its alarms. The data is the same on all members, and each has a file of
+// its own.
 import type { Alarm } from '../../../src/etcd/etcd.ts';
 import { etcdRefusal } from './etcd-errors.ts';
 import type { RunningMember } from './raft-log.ts';
 
-/** The bytes in a fake etcd database: of current values (`live`), and of older revisions that a compaction frees (`old`). */
+/**
+ * The bytes in a fake etcd database: of current values (`live`), and of older revisions that a compaction frees
+ * (`old`).
+ */
 export interface DataSize {
   readonly live: number;
   readonly old: number;

@@ -2,7 +2,10 @@
 import { StoreError, type StoreCode } from '../../../src/errors.ts';
 import type { Store } from '../../../src/stores/store.ts';
 
-/** Which methods of a backup store fail in a test: for each, the error code, or a function that gives the code for some object names. */
+/**
+ * Which methods of a backup store fail in a test: for each, the error code, or a function that gives the code for some
+ * object names.
+ */
 export type StoreFaults = Readonly<Partial<Record<keyof Store, StoreCode | ((name: string) => StoreCode | undefined)>>>;
 
 /** Wraps a backup store so that the chosen calls throw a `StoreError`. */
@@ -24,7 +27,9 @@ export function withFaults(store: Store, faults: StoreFaults): Store {
   };
 }
 
-/** Wraps a backup store so that reading one object succeeds with an HTML login page, as behind an intercepting proxy. */
+/**
+ * Wraps a backup store so that reading one object succeeds with an HTML login page, as behind an intercepting proxy.
+ */
 export const withLoginPageFor = (object: string, store: Store): Store => ({
   ...withFaults(store, {}),
   async *read(name) {
@@ -32,7 +37,10 @@ export const withLoginPageFor = (object: string, store: Store): Store => ({
   },
 });
 
-/** The store faults of credentials that can only write and read. S3 then also refuses a read of an object that does not exist. */
+/**
+ * The store faults of credentials that can only write and read. S3 then also refuses a read of an object that does not
+ * exist.
+ */
 export const writeAndReadOnly = (objects: ReadonlyMap<string, unknown>): StoreFaults => ({
   list: 'Refused',
   delete: 'Refused',

@@ -1,4 +1,5 @@
-// The part of the feeder in a switch, and the source's side of it, for the tests of the whole loop. `violations`: what no operator is allowed to do.
+// The part of the feeder in a switch, and the source's side of it, for the tests of the whole loop. `violations`: what
+// no operator is allowed to do.
 import type { SourceEndpoint, FeederOrder, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { annotations, labels, switchFinalizer } from '../../../src/crd/labels.ts';
@@ -28,7 +29,10 @@ export const sourceLabels = { app: 'old' };
 /** For each cutover order, the standby phases in which the operator may send it. */
 const allowedPhasesByOrder = { Fence: ['Fencing'], TakeBack: ['TakingBack'], TakeOver: ['TakingOver', 'TakenOver'] };
 
-/** Simulates the feeder and the source etcd during the cutover of a live migration, and records orders that the operator must not send. */
+/**
+ * Simulates the feeder and the source etcd during the cutover of a live migration, and records orders that the operator
+ * must not send.
+ */
 export class FakeSwitch {
   isFenced = false;
   isPromoted = false;

@@ -1,5 +1,5 @@
-// Version handling in FakeEtcd: the cluster version rises once all members run a newer one, and falls on a downgrade. A version may be unable to start on
-// data that another wrote.
+// Version handling in FakeEtcd: the cluster version rises once all members run a newer one, and falls on a downgrade. A
+// version may be unable to start on data that another wrote.
 import { minorNumber } from '../../../src/etcd/upgrade-path.ts';
 import { isVersionAtLeast } from '../../../src/etcd/versions.ts';
 import type { LogEntry, FakeDisk, RunningMember } from './raft-log.ts';
@@ -12,7 +12,10 @@ export const clusterVersionOf = (log: readonly LogEntry[]): string | undefined =
 export const downgradeOf = (log: readonly LogEntry[]): string | undefined =>
   log.findLast((entry) => entry.type === 'downgrade')?.to;
 
-/** The raft entries with which a fake leader sets the cluster version or ends a downgrade, once it knows the version of every member. */
+/**
+ * The raft entries with which a fake leader sets the cluster version or ends a downgrade, once it knows the version of
+ * every member.
+ */
 export function versionEntries({ log, version: by }: RunningMember, servers: readonly string[]): readonly LogEntry[] {
   const minors = servers.map(minorNumberOf);
   const lowest = Math.min(...minors);

@@ -82,7 +82,10 @@ export class FakeWatchHistory {
 const withResourceVersion = (item: StoredObject | undefined, resourceVersion: string): StoredObject =>
   deepFreeze({ ...item, metadata: { ...item?.metadata, resourceVersion } });
 
-/** The watch events that a write causes for one selector. An object that leaves the selection is DELETED, and one that enters it is ADDED. */
+/**
+ * The watch events that a write causes for one selector. An object that leaves the selection is DELETED, and one that
+ * enters it is ADDED.
+ */
 function eventsOf(kind: AnyKind, scope: Scope, { before, after }: Change): WatchEvent<StoredObject>[] {
   const sees = (item: StoredObject | undefined) => item !== undefined && isOfKind(kind, item) && inScope(scope, item);
   const was = sees(before);

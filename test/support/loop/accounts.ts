@@ -1,4 +1,5 @@
-// A cluster with EtcdUsers in tests of the whole loop. The tests play the controller that writes the status of an EtcdUser.
+// A cluster with EtcdUsers in tests of the whole loop. The tests play the controller that writes the status of an
+// EtcdUser.
 import { parseAccountRole } from '../../../src/crd/helpers/accounts.ts';
 import type { EtcdUser, EtcdUserSpec, EtcdUserStatus } from '../../../src/crd/schema/etcduser.ts';
 import {
@@ -27,7 +28,9 @@ export const delegatingAuth = {
   delegations: [{ namespaces: ['team-*'], prefix: '/apps/{namespace}/' }],
 };
 
-/** Creates a test environment with a settled three-member cluster that accepts EtcdUsers from the namespaces `team-*`. */
+/**
+ * Creates a test environment with a settled three-member cluster that accepts EtcdUsers from the namespaces `team-*`.
+ */
 export async function delegatingCluster(changes: SpecChanges = {}): Promise<TestEnv> {
   const env = new TestEnv();
   const spec = exampleSpec({ size: 3, ...isolatingSettings(), auth: delegatingAuth, ...changes });
@@ -62,7 +65,10 @@ export function setStatus({ others }: TestEnv, key: string, status: Partial<Etcd
   return others.patch(etcdUsers, nameOf(key), patch, 'status');
 }
 
-/** The namespace and name of the ConfigMap in which the operator records what it has granted to the test cluster's EtcdUsers. */
+/**
+ * The namespace and name of the ConfigMap in which the operator records what it has granted to the test cluster's
+ * EtcdUsers.
+ */
 export const grantsRef = { ...at, name: grantsConfigMapName(at.name) };
 /** The namespace and name of the Secret with the seed from which the passwords of EtcdUsers are derived. */
 export const seedRef = { ...at, name: passwordSeedSecretName(at.name) };

@@ -1,4 +1,5 @@
-// The controller of EtcdUsers beside that of certificates. The test writes what the controller of the cluster would: its status and its notes.
+// The controller of EtcdUsers beside that of certificates. The test writes what the controller of the cluster would:
+// its status and its notes.
 import { X509Certificate } from 'node:crypto';
 import { createNamespaceBudgets } from '../../../src/controllers/runtime/budgets.ts';
 import type { WatchedSizes } from '../../../src/kube/watched-sizes.ts';
@@ -72,7 +73,10 @@ export function grantFor(user: EtcdUser, given: Partial<GrantedState> = {}): Gra
 export const valuesOf = ({ data }: Secret): Record<string, string> =>
   Object.fromEntries(Object.keys({ ...data }).map((key) => [key, secretFieldText(data, key)]));
 
-/** Runs the EtcdUser and certificate controllers on demand. The test writes the cluster's status and grants in place of the cluster controller. */
+/**
+ * Runs the EtcdUser and certificate controllers on demand. The test writes the cluster's status and grants in place of
+ * the cluster controller.
+ */
 export class UserControllerHarness extends ControllerHarness {
   readonly env: TestEnv;
   readonly certificates: CertificateControllerHarness;

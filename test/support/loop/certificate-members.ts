@@ -29,7 +29,9 @@ function mountedBy(spec: Pod['spec']): readonly (string | undefined)[] {
   return projected?.sources?.map((source) => source.secret?.name) ?? [secret?.secretName];
 }
 
-/** Fake members for tests of certificate rollouts. Their kubelets refresh the mounted certificate when the Pod changes. */
+/**
+ * Fake members for tests of certificate rollouts. Their kubelets refresh the mounted certificate when the Pod changes.
+ */
 export class CertificateMembers {
   readonly env = new TestEnv();
   certificates = this.operator();

@@ -3,7 +3,10 @@ import type { Kube } from '../../../src/kube/kube.ts';
 import type { EventContent } from '../../../src/kube/events.ts';
 import { interceptedKube, type WriteInterceptor } from './loop.ts';
 
-/** The dependencies that all controllers in a `ControllerHarness` share: API client, write guard, requeue and Events. Each adds its own sources. */
+/**
+ * The dependencies that all controllers in a `ControllerHarness` share: API client, write guard, requeue and Events.
+ * Each adds its own sources.
+ */
 interface Ports {
   readonly kube: Kube;
   readonly mayWrite: () => undefined;
@@ -14,7 +17,10 @@ interface Ports {
 /** A controller's reconcile function for one object. `key` is `namespace/name`. */
 type Reconcile = (ports: Ports, key: string) => Promise<unknown>;
 
-/** Base class that runs a controller's reconcile when a test asks, and records its writes, Events, errors and requeue delay. */
+/**
+ * Base class that runs a controller's reconcile when a test asks, and records its writes, Events, errors and requeue
+ * delay.
+ */
 export class ControllerHarness {
   readonly writes: string[] = [];
   readonly events: EventContent[] = [];

@@ -12,12 +12,17 @@ export const membersOf = async (env: TestEnv) => (await env.cluster()).status?.m
 /** The fake disk of a member of the test cluster. */
 export const diskOf = (env: TestEnv, member: string) => env.kubelet.diskOf(member);
 
-/** Corrupts the data on the fake disk of a running member. Members corrupted with different texts have different data. */
+/**
+ * Corrupts the data on the fake disk of a running member. Members corrupted with different texts have different data.
+ */
 export async function corruptDisk(env: TestEnv, member: string, text = 'a value'): Promise<void> {
   (await diskOf(env, member)).damage = text;
 }
 
-/** Compacts the fake etcd twice and reconciles after each, so that the operator compares the members' hashes of the first compaction. */
+/**
+ * Compacts the fake etcd twice and reconciles after each, so that the operator compares the members' hashes of the
+ * first compaction.
+ */
 export async function compactTwice(env: TestEnv, operator: Pick<TestOperator, 'pass'>): Promise<void> {
   for (let times = 0; times < 2; times += 1) {
     const [host = ''] = env.etcd.truth().serving;
@@ -28,7 +33,10 @@ export async function compactTwice(env: TestEnv, operator: Pick<TestOperator, 'p
   }
 }
 
-/** Expects a cluster repaired after corruption: `size` members with the same data, no lost write, and the PVCs of the replaced members kept. */
+/**
+ * Expects a cluster repaired after corruption: `size` members with the same data, no lost write, and the PVCs of the
+ * replaced members kept.
+ */
 export async function expectHealed(env: TestEnv, size: number, replaced: readonly string[]): Promise<void> {
   env.etcd.tick(3);
   const names = (await membersOf(env)).map(({ name }) => name);

@@ -11,7 +11,10 @@ import { createOperation, OperationControllerHarness, operationOf, withOperation
 import { removeObjects } from './quorum-lost.ts';
 import { addOperatorPod, addSnapshot } from './restored.ts';
 
-/** Starts a settled cluster with a snapshot and a history of its own, and returns the functions that reconcile and read it. */
+/**
+ * Starts a settled cluster with a snapshot and a history of its own, and returns the functions that reconcile and read
+ * it.
+ */
 export async function startDrivenCluster(spec: Parameters<typeof createCluster>[1]) {
   const env = new TestEnv();
   env.kubelet.nodes = 6;

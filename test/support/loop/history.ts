@@ -1,4 +1,5 @@
-// Continuous backup in tests: a cluster with `backup.history`, a recorder whose reports the test scripts, and the controller.
+// Continuous backup in tests: a cluster with `backup.history`, a recorder whose reports the test scripts, and the
+// controller.
 import type { HistoryState, RecordTask } from '../../../src/agent/protocol/record-task.ts';
 import { agentContainer } from '../../../src/agent/protocol/task.ts';
 import { reconcileHistory } from '../../../src/controllers/history/reconcile.ts';
@@ -41,7 +42,10 @@ export const condition = (type: string, status: 'True' | 'False', reason: string
 /** Parses the task in the environment of a recorder Pod. */
 export const taskOf = (pod: Pod | undefined): RecordTask => JSON.parse(pod?.spec?.containers[0]?.env?.[0]?.value ?? '');
 
-/** A fake API server for tests of continuous backup, with methods that play the recorder, its kubelet and the other controllers. */
+/**
+ * A fake API server for tests of continuous backup, with methods that play the recorder, its kubelet and the other
+ * controllers.
+ */
 export class HistoryTestEnv extends SnapshotTestEnv {
   readonly begin = this.now;
 
@@ -122,7 +126,9 @@ export class HistoryTestEnv extends SnapshotTestEnv {
   }
 }
 
-/** Runs the controller of continuous backup (`backup.history`) on demand, and keeps the metric values that it reports. */
+/**
+ * Runs the controller of continuous backup (`backup.history`) on demand, and keeps the metric values that it reports.
+ */
 export class HistoryControllerHarness extends ControllerHarness {
   readonly figures: Map<string, HistoryMetricValues | undefined>;
 

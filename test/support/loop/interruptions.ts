@@ -1,4 +1,5 @@
-// The states that an operator would leave if stopped at each write: copies of its test environment, taken while it runs undisturbed.
+// The states that an operator would leave if stopped at each write: copies of its test environment, taken while it runs
+// undisturbed.
 import { nextTick } from './lifecycle.ts';
 import { TestEnv, sequentialRandom, TestOperator } from './loop.ts';
 import { sampleOf } from '../sampling.ts';
@@ -29,7 +30,10 @@ export function captureInterruptions(env: TestEnv, when: 'before' | 'after') {
   return { operator, left };
 }
 
-/** Creates an operator that acts on stale state: it observes the environment `looked`, and its writes reach the later one, `now`. */
+/**
+ * Creates an operator that acts on stale state: it observes the environment `looked`, and its writes reach the later
+ * one, `now`.
+ */
 export async function staleOperator(looked: TestEnv, now: TestEnv): Promise<TestOperator> {
   const gate = Promise.withResolvers<undefined>();
   const operator = new TestOperator(new TestEnv(looked), async (_, go) => {
@@ -44,7 +48,10 @@ export async function staleOperator(looked: TestEnv, now: TestEnv): Promise<Test
   return operator;
 }
 
-/** Creates a test operator with deterministic member names and runs one reconcile, so that it has state in memory when it continues. */
+/**
+ * Creates a test operator with deterministic member names and runs one reconcile, so that it has state in memory when
+ * it continues.
+ */
 export async function operatorAfterReconcile(env: TestEnv): Promise<TestOperator> {
   const operator = new TestOperator(env, undefined, { random: sequentialRandom() });
   await operator.pass();
@@ -57,7 +64,10 @@ interface ResumePlan {
   readonly check: (env: TestEnv, when: string) => Promise<unknown>;
 }
 
-/** Interrupts the operator after every `stride` writes, and expects a second one to finish each time. That one last observed before the first write. */
+/**
+ * Interrupts the operator after every `stride` writes, and expects a second one to finish each time. That one last
+ * observed before the first write.
+ */
 export async function expectAnotherFinishes(start: TestEnv, stride: number, { go, check }: ResumePlan): Promise<void> {
   const whole = new TestEnv(start);
   await operatorAfterReconcile(whole);

@@ -16,7 +16,10 @@ import type { Propagation } from '../fakes/apiserver-rules.ts';
 import { expectCompleteCluster, untilSettled } from './loop-end.ts';
 import { at, TestOperator, type TestEnv } from './loop.ts';
 
-/** The script of a lifecycle test: what users do between reconciles, when it is over, and its checks. Valid for every copy of the test environment. */
+/**
+ * The script of a lifecycle test: what users do between reconciles, when it is over, and its checks. Valid for every
+ * copy of the test environment.
+ */
 export interface LifecycleScript {
   /** Called after every reconcile: what a user does when something has come so far. */
   readonly meanwhile?: (env: TestEnv) => Promise<void>;
@@ -30,7 +33,10 @@ export interface LifecycleCase {
   readonly begin: (env: TestEnv) => Promise<LifecycleScript>;
 }
 
-/** Reconciles and advances the fakes until the lifecycle script is over or the operator is stopped. Throws after 150 reconciles. */
+/**
+ * Reconciles and advances the fakes until the lifecycle script is over or the operator is stopped. Throws after 150
+ * reconciles.
+ */
 export async function runLifecycleCase(env: TestEnv, operator: TestOperator, course: LifecycleScript): Promise<void> {
   const plans: string[] = [];
   while (plans.length < 150) {
@@ -72,7 +78,10 @@ export async function editSpec(env: TestEnv, spec: object): Promise<void> {
   await env.others.patch(etcdClusters, at, patch);
 }
 
-/** Deletes the test's EtcdCluster with this propagation policy. Resolves when the fake garbage collector is done, unless that is held. */
+/**
+ * Deletes the test's EtcdCluster with this propagation policy. Resolves when the fake garbage collector is done, unless
+ * that is held.
+ */
 export async function deleteCluster(env: TestEnv, propagation: Propagation): Promise<void> {
   env.others.deleteBy(etcdClusters, at, propagation);
   await nextTick();
@@ -116,7 +125,9 @@ export async function isSettled(env: TestEnv, reason = 'Settled'): Promise<boole
   );
 }
 
-/** Expects the same cluster as before, complete, with all its Pods, Services and ConfigMaps owned by the current object. */
+/**
+ * Expects the same cluster as before, complete, with all its Pods, Services and ConfigMaps owned by the current object.
+ */
 export async function expectAdopted(env: TestEnv, before: ClusterIdentity, when: string): Promise<void> {
   await expectCompleteCluster(env, 3, when);
   const { metadata } = await env.cluster();
@@ -129,7 +140,10 @@ export async function expectAdopted(env: TestEnv, before: ClusterIdentity, when:
   expect({ when, owners }).toEqual({ when, owners: objects.map(() => [metadata?.uid]) });
 }
 
-/** Expects that nothing is left of the cluster but the PVCs with the UIDs in `kept`, and that none of them is terminating. */
+/**
+ * Expects that nothing is left of the cluster but the PVCs with the UIDs in `kept`, and that none of them is
+ * terminating.
+ */
 export async function expectGone(env: TestEnv, kept: readonly string[], when: string): Promise<void> {
   const going = (await listAll(env, claimKind)).filter(({ metadata }) => metadata?.deletionTimestamp !== undefined);
   expect({

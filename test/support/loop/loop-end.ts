@@ -41,7 +41,10 @@ export async function reconcileUntil(env: TestEnv, operator: Reconciler, isSo: (
   throw new Error(`not so after:\n${plans.slice(-4).join('\n')}`);
 }
 
-/** Expects `size` voters, each with every acknowledged write, one Pod, one voided ticket (its ConfigMap) and, unless in memory, one PVC; and no others. */
+/**
+ * Expects `size` voters, each with every acknowledged write, one Pod, one voided ticket (its ConfigMap) and, unless in
+ * memory, one PVC; and no others.
+ */
 export async function expectCompleteCluster(env: TestEnv, size: number, when = ''): Promise<void> {
   env.etcd.tick(3);
   const cluster = await env.cluster();

@@ -1,4 +1,5 @@
-// One EtcdCluster with everything around it in memory, and operators that can be stopped at any write: for the tests of the whole loop.
+// One EtcdCluster with everything around it in memory, and operators that can be stopped at any write: for the tests of
+// the whole loop.
 import type { FeederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
@@ -25,7 +26,10 @@ export const at = { namespace: 'prod', name: 'shop' };
 /** The work queue key of the EtcdCluster under test: `namespace/name`. */
 const key = `${at.namespace}/${at.name}`;
 
-/** A cluster's surroundings in memory: fake API server, etcd, kubelet, volume driver and feeders. Recorded fixtures call its methods by name. */
+/**
+ * A cluster's surroundings in memory: fake API server, etcd, kubelet, volume driver and feeders. Recorded fixtures call
+ * its methods by name.
+ */
 export class TestEnv {
   /** How far the clock advances with each `moves`. */
   static readonly moveMs = 2_000;
@@ -138,9 +142,13 @@ export function stopAtWrite(n: number, when: 'before' | 'after'): WriteIntercept
   };
 }
 
-/** Options of a `TestOperator`: its caching, watched namespaces, default etcd version, and replacements for its clients. */
+/**
+ * Options of a `TestOperator`: its caching, watched namespaces, default etcd version, and replacements for its clients.
+ */
 export interface OperatorOptions {
-  /** Its watches are alive, so it may stay settled on what it remembers; else it reads everything in every reconcile. */
+  /**
+   * Its watches are alive, so it may stay settled on what it remembers; else it reads everything in every reconcile.
+   */
   readonly hears?: boolean;
   /** A guard turned off: it does not see the step that is under way. */
   readonly forgetsSteps?: boolean;
@@ -260,7 +268,9 @@ export class TestOperator {
   }
 }
 
-/** Wraps a Kubernetes client so that its writes go through the interceptor `around`. `kube` gives the current client. */
+/**
+ * Wraps a Kubernetes client so that its writes go through the interceptor `around`. `kube` gives the current client.
+ */
 export function interceptedKube(kube: () => Kube, around: WriteInterceptor): Kube {
   return {
     get: (kind, name) => kube().get(kind, name),
@@ -317,7 +327,10 @@ export function interceptedEtcd(etcd: () => Etcd, around: WriteInterceptor): Etc
   };
 }
 
-/** Wraps a Kubernetes client so that `get` hides an EtcdCluster's `status.step`. This disables the guard that sees the step in progress. */
+/**
+ * Wraps a Kubernetes client so that `get` hides an EtcdCluster's `status.step`. This disables the guard that sees the
+ * step in progress.
+ */
 function withoutSteps(kube: Kube): Kube {
   const seen = (object: KubeObject & { status?: object }) => ({
     ...object,

@@ -19,7 +19,10 @@ export const restartSpec = (changes: Partial<EtcdOperationSpec> = {}): EtcdOpera
   ...changes,
 });
 
-/** Expects an operation's plan to have this kind and reason, and its message to match the snapshot in test/fixtures/words: no other screen shows it. */
+/**
+ * Expects an operation's plan to have this kind and reason, and its message to match the snapshot in
+ * test/fixtures/words: no other screen shows it.
+ */
 export function expectProgress(plan: OperationPlan, expected: string): void {
   expect('reason' in plan ? `${plan.kind} ${plan.reason}` : plan.kind).toBe(expected);
   expect('message' in plan ? plan.message : '').toMatchSnapshot();
@@ -65,7 +68,10 @@ export class OperationControllerHarness extends ControllerHarness {
   }
 }
 
-/** Combines the cluster controller and the EtcdOperation controller into one reconciler. They stop together, as in one process. */
+/**
+ * Combines the cluster controller and the EtcdOperation controller into one reconciler. They stop together, as in one
+ * process.
+ */
 export const withOperations = (operator: Reconciler, operations: OperationControllerHarness) => ({
   get isStopped(): boolean {
     return operator.isStopped;

@@ -16,7 +16,10 @@ import { anyMember, authSpec, putPassword } from './users.ts';
 /** Namespace and name of the Secret with the password with which the operator logs in to the test cluster. */
 export const loginSecret = { ...at, name: 'shop-operator-login' };
 
-/** Builds a `spec.tls` with or without required client certificates. Peers use TLS too, so a member tells an operator without a user nothing. */
+/**
+ * Builds a `spec.tls` with or without required client certificates. Peers use TLS too, so a member tells an operator
+ * without a user nothing.
+ */
 export const clientTLS = (requireCertificate: boolean) => tlsSpec('Require', 'Require', { requireCertificate });
 
 /** A test cluster, with its operator, whose clients log in with a password and need no certificate. */

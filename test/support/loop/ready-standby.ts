@@ -8,7 +8,10 @@ import { createOperation, OperationControllerHarness } from './operations.ts';
 /** Namespace and name of the Service of the source etcd that the test standby follows. */
 export const sourceRef = { ...at, name: 'old' };
 
-/** Creates a test environment with a standby cluster that is ready to switch. Its source has the Pods old-0 and old-1 behind Service old. */
+/**
+ * Creates a test environment with a standby cluster that is ready to switch. Its source has the Pods old-0 and old-1
+ * behind Service old.
+ */
 export async function readyStandbyTestEnv(
   of: (env: TestEnv) => Promise<ObjectMeta> = () => Promise.resolve({}),
 ): Promise<TestEnv> {

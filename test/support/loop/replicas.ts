@@ -1,5 +1,5 @@
-// Replicas of the operator without controllers, on the fake API server and one fake clock. Each has a connection to the server that can be slow or cut, and
-// can be frozen or killed.
+// Replicas of the operator without controllers, on the fake API server and one fake clock. Each has a connection to the
+// server that can be slow or cut, and can be frozen or killed.
 import { KubeError } from '../../../src/errors.ts';
 import { sleepOnClock, type Clock } from '../../../src/kube/clock.ts';
 import { HeldLease, leaseDeadlineMs } from '../../../src/kube/sharding/held-lease.ts';
@@ -22,7 +22,9 @@ const namespaceByShard = new Map(candidateNamespaces.map((namespace) => [shardOf
 /** One namespace of each shard. */
 export const namespaces: readonly string[] = allShards.map((share) => namespaceByShard.get(share) ?? '');
 
-/** A simulated link to the API server: returns the milliseconds until a request arrives, and until its answer is back. */
+/**
+ * A simulated link to the API server: returns the milliseconds until a request arrives, and until its answer is back.
+ */
 export type Latency = (isChange: boolean) => readonly [there: number, back: number];
 
 export const noLatency: Latency = () => [0, 0];
@@ -117,7 +119,10 @@ export class ReplicaSimulation {
   }
 }
 
-/** A simulated operator replica that takes part in sharding but runs no controllers. It can be slowed, disconnected, frozen or stopped. */
+/**
+ * A simulated operator replica that takes part in sharding but runs no controllers. It can be slowed, disconnected,
+ * frozen or stopped.
+ */
 export class Replica {
   readonly identity: string;
   readonly shards: OwnedShards;
@@ -218,7 +223,10 @@ export class Replica {
   }
 }
 
-/** A simulated operator from before sharding: the holder of the Lease works in all namespaces, until 14 s after its last renewal. */
+/**
+ * A simulated operator from before sharding: the holder of the Lease works in all namespaces, until 14 s after its last
+ * renewal.
+ */
 export class PreShardingOperator {
   readonly identity: string;
   readonly lease: HeldLease;

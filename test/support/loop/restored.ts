@@ -46,7 +46,10 @@ export async function failFetching(
   await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.reason === reason);
 }
 
-/** Works on a restore or recovery until the first new member may start. Resolves to its name. The operator has not seen it run. */
+/**
+ * Works on a restore or recovery until the first new member may start. Resolves to its name. The operator has not seen
+ * it run.
+ */
 export async function untilFirstMemberHasTicket(env: TestEnv, except = ''): Promise<string> {
   let name = '';
   await reconcileUntil(env, withOperations(new TestOperator(env), new OperationControllerHarness(env)), async () => {

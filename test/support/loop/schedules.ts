@@ -98,7 +98,10 @@ export class ScheduleTestEnv {
     await schedules.pass();
   }
 
-  /** Without work, the controller polls every 30 s. Nothing changes until the next run, so most of these polls are left out. */
+  /**
+   * Without work, the controller polls every 30 s. Nothing changes until the next run, so most of these polls are left
+   * out.
+   */
   async #pauseAfter({ nextMs = 300_000 }: ScheduleControllerHarness): Promise<number> {
     if (nextMs !== 30_000) return nextMs;
     const { status } = await this.schedule();

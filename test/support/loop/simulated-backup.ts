@@ -1,4 +1,5 @@
-// A cluster, its recorders and its store in simulated time. The segments come from the recorder's own code, and the simulation knows the truth.
+// A cluster, its recorders and its store in simulated time. The segments come from the recorder's own code, and the
+// simulation knows the truth.
 import { SegmentChain, type SegmentBatch } from '../../../src/agent/history/chain.ts';
 import { noDigest } from '../../../src/agent/history/follow/transactions.ts';
 import type { InterruptionCause, RecordTask } from '../../../src/agent/protocol/record-task.ts';
@@ -14,7 +15,9 @@ export const minuteMs = 60_000;
 /** The retention period of the simulated continuous backup. */
 export const keepMs = 60 * minuteMs;
 
-/** The contents of the simulated etcd cluster at one time: its ID, revision and writes. Each write has a unique name. */
+/**
+ * The contents of the simulated etcd cluster at one time: its ID, revision and writes. Each write has a unique name.
+ */
 export interface ClusterData {
   readonly clusterID: string;
   readonly revision: number;
@@ -23,7 +26,10 @@ export interface ClusterData {
   readonly timeline: number;
 }
 
-/** Records a simulated cluster's writes as backup segments and enforces retention, as the class Recorder does with a real etcd. */
+/**
+ * Records a simulated cluster's writes as backup segments and enforces retention, as the class Recorder does with a
+ * real etcd.
+ */
 export class SimulatedRecorder {
   skewMs: number;
   readonly keeper: RetentionManager;
@@ -128,7 +134,10 @@ const digestOf = ({ revision, writes }: ClusterData): string =>
     .toString(16)
     .padStart(8, '0')}`;
 
-/** Simulates a cluster and the store of its continuous backup over time. It keeps every past state, so that tests can check what a restore gives. */
+/**
+ * Simulates a cluster and the store of its continuous backup over time. It keeps every past state, so that tests can
+ * check what a restore gives.
+ */
 export class SimulatedBackup {
   readonly history = new HistoryBuilder();
   now = atSecond(0);
@@ -139,7 +148,10 @@ export class SimulatedBackup {
   readonly snapshots = new Map<string, ClusterData>();
   version = '3.6.18';
   compacted = 0;
-  /** All that the history was encrypted for, the current one last. The segments here are plain, which keeps the simulation fast. */
+  /**
+   * All that the history was encrypted for, the current one last. The segments here are plain, which keeps the
+   * simulation fast.
+   */
   readonly keys = ['age1-first'];
   readonly #earlierIDs: string[] = [];
   #written = 0;

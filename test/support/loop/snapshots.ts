@@ -1,4 +1,5 @@
-// EtcdSnapshots in tests: a cluster with three members, agents that answer as a test says, and operators that can be stopped at any write.
+// EtcdSnapshots in tests: a cluster with three members, agents that answer as a test says, and operators that can be
+// stopped at any write.
 import { taskVariable, type AgentAnswer, type SnapshotManifest } from '../../../src/agent/protocol/task.ts';
 import { runReconcile, type ReconcilePorts } from '../../../src/controllers/runtime/generic-controller.ts';
 import type { SnapshotSources } from '../../../src/controllers/snapshot/observe.ts';
@@ -62,7 +63,10 @@ export const failedAnswer = (
   message,
 });
 
-/** A fake API server and clock for tests of EtcdSnapshots, with methods that create a cluster and set the results of agent Pods. */
+/**
+ * A fake API server and clock for tests of EtcdSnapshots, with methods that create a cluster and set the results of
+ * agent Pods.
+ */
 export class SnapshotTestEnv {
   now = Date.parse('2026-01-01T00:00:00Z');
   readonly kube = new FakeKube({ now: () => new Date(this.now) });

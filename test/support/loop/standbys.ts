@@ -74,7 +74,10 @@ export async function runReconciles(env: TestEnv, operator: TestOperator, count:
   }
 }
 
-/** Bootstraps a standby until it follows. Returns a lookup of the operator's last observation for each plan reason and step on the way. */
+/**
+ * Bootstraps a standby until it follows. Returns a lookup of the operator's last observation for each plan reason and
+ * step on the way.
+ */
 export async function bootstrapObservations(spec: Spec = {}): Promise<(reason: string, step?: string) => Observed> {
   const env = await createStandby(spec);
   const operator = new TestOperator(env, undefined, { random: sequentialRandom() });
@@ -115,7 +118,10 @@ export const withFeederPod = (o: Observed, changes: PartialOrUndefined<FeederPod
 /** Copies an observation of a cluster, with its clock `ms` later. */
 export const advancedBy = (o: Observed, ms: number): Observed => ({ ...o, now: o.now + ms });
 
-/** Marks the standby's PVCs as taken over and promotes its members, as a switch does. The status stays as before, as a backup tool would restore it. */
+/**
+ * Marks the standby's PVCs as taken over and promotes its members, as a switch does. The status stays as before, as a
+ * backup tool would restore it.
+ */
 export async function promoteStandby(env: TestEnv): Promise<void> {
   const names = await namesIn(env);
   const patch = { metadata: { annotations: { [annotations.standby]: 'TakenOver' } } };

@@ -10,7 +10,10 @@ import { at, type TestEnv } from './loop.ts';
 /** The type of an EtcdCluster's `spec.auth`. */
 type Auth = NonNullable<EtcdClusterSpec['auth']>;
 
-/** Builds a `spec.auth` in which the user `app` reads and writes the prefix /app/, and has its password in the Secret `login`. */
+/**
+ * Builds a `spec.auth` in which the user `app` reads and writes the prefix /app/, and has its password in the Secret
+ * `login`.
+ */
 export const authSpec = (changes: Partial<Auth> = {}): Auth => ({
   enabled: true,
   roles: [{ name: 'writer', permissions: [{ access: 'ReadWrite', prefix: '/app/' }] }],
@@ -57,7 +60,10 @@ export async function anyMember(env: TestEnv) {
   return { host, serverName: host, tls: 'admin' };
 }
 
-/** All auth entries in the fake etcd (users, roles, permissions, the enabled flag) as sorted strings, without those of root. */
+/**
+ * All auth entries in the fake etcd (users, roles, permissions, the enabled flag) as sorted strings, without those of
+ * root.
+ */
 export async function authEntriesIn(env: TestEnv): Promise<readonly string[]> {
   const all = authOf(env.etcd.logOf((await anyMember(env)).host));
   return all

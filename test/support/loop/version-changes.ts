@@ -64,7 +64,10 @@ export async function beginVersionChange({ size, from, to, snapshotCount }: Vers
   return env;
 }
 
-/** Reconciles until the test cluster is settled at the etcd version in its spec. Reverts the spec midway if the case says so. */
+/**
+ * Reconciles until the test cluster is settled at the etcd version in its spec. Reverts the spec midway if the case
+ * says so.
+ */
 export async function runVersionChange(
   env: TestEnv,
   operator: TestOperator,

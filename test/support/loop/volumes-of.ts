@@ -1,4 +1,5 @@
-// What the volumes and the processes of a cluster in memory have: sizes, classes, and the quotas that etcd was started with.
+// What the volumes and the processes of a cluster in memory have: sizes, classes, and the quotas that etcd was started
+// with.
 import { claimKind, podKind, type Claim, type Pod } from '../../../src/kube/objects.ts';
 import { wholeQuantity } from '../../../src/values/quantity.ts';
 import { listAll } from './lifecycle.ts';

@@ -1,4 +1,5 @@
-// Installations of etcd in the shapes that charts and other operators give them. Written here, with the names and paths that they use.
+// Installations of etcd in the shapes that charts and other operators give them. Written here, with the names and paths
+// that they use.
 import type { Service } from '../../../src/kube/objects.ts';
 import type {
   Container,
@@ -11,7 +12,10 @@ import { caExtension, buildCertificate, subjectAltNames, onlyForClients } from '
 /** The type of the Pod spec in a StatefulSet's template. */
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 
-/** How a fixture of an existing etcd installation differs from the default: its container, Pod, Services, volume, Secrets and owner. */
+/**
+ * How a fixture of an existing etcd installation differs from the default: its container, Pod, Services, volume,
+ * Secrets and owner.
+ */
 export interface InstallationShape {
   readonly container: Partial<Container>;
   readonly pod?: Partial<PodSpec>;
@@ -55,7 +59,10 @@ export const configMap = (name: string, data: DataObject['data']): DataObject =>
 export const env = (values: Readonly<Record<string, string>>) =>
   Object.entries(values).map(([name, value]) => ({ name, value }));
 
-/** Builds a fixture of an existing etcd installation to migrate from: the StatefulSet shop/etcd, with its Services, Secrets and ConfigMaps. */
+/**
+ * Builds a fixture of an existing etcd installation to migrate from: the StatefulSet shop/etcd, with its Services,
+ * Secrets and ConfigMaps.
+ */
 export function installation(shape: InstallationShape): SourceInstallation {
   const usual = { replicas: 3, serviceName: 'etcd-headless', volume: '8Gi', held: [], metrics: '' };
   const { replicas, serviceName, volume, owner, held, metrics } = { ...usual, ...shape };
@@ -174,7 +181,10 @@ client-transport-security:
   auto-tls: false
 `;
 
-/** Fixtures of etcd installations to migrate from, by name: as Helm charts, other operators and hand-written manifests deploy them. */
+/**
+ * Fixtures of etcd installations to migrate from, by name: as Helm charts, other operators and hand-written manifests
+ * deploy them.
+ */
 export const installationShapes = {
   bitnami: {
     container: {

@@ -20,7 +20,10 @@ export interface Source {
 /** The API descriptor of the Kubernetes kind Endpoints. */
 const endpoints: Kind<KubeObject> = { apiVersion: 'v1', kind: 'Endpoints', plural: 'endpoints', namespaced: true };
 
-/** Starts etcd 3.4 as a process outside of Kubernetes, as a migration source. Pods reach it through the Service etcd, which has no selector. */
+/**
+ * Starts etcd 3.4 as a process outside of Kubernetes, as a migration source. Pods reach it through the Service etcd,
+ * which has no selector.
+ */
 export async function startExternalEtcd(run: ScenarioRun): Promise<Source & { stop(): Promise<unknown> }> {
   const { api, local, namespace } = run;
   assertInvariant(local !== undefined, 'the network is not ours');

@@ -115,7 +115,10 @@ const addressesOf = (run: ScenarioRun, scheme: string): Omit<Source, 'client'> =
   urls: members.map((pod) => `${scheme}://${hostOf(run, pod)}:2379`),
 });
 
-/** Returns a function that kills the leader of an http source. The process is found in advance, so that it dies without delay. */
+/**
+ * Returns a function that kills the leader of an http source. The process is found in advance, so that it dies without
+ * delay.
+ */
 export async function prepareSourceLeaderKill(run: ScenarioRun): Promise<() => void> {
   const { api, local, namespace } = run;
   await waitUntilAllReady(run);
@@ -130,7 +133,10 @@ export async function prepareSourceLeaderKill(run: ScenarioRun): Promise<() => v
   return () => send?.('SIGKILL');
 }
 
-/** A Bitnami-style entrypoint for etcd: at each restart, a member whose cluster still works leaves it, deletes its data, and rejoins as a voter. */
+/**
+ * A Bitnami-style entrypoint for etcd: at each restart, a member whose cluster still works leaves it, deletes its data,
+ * and rejoins as a voter.
+ */
 const startScript = `
 ctl() { etcdctl --endpoints="$OTHERS" --user="root:$ETCD_ROOT_PASSWORD" --command-timeout=2s "$@"; }
 own() { /tools/busybox grep "$ETCD_INITIAL_ADVERTISE_PEER_URLS"; }
@@ -202,7 +208,10 @@ export async function installLikeBitnami(run: ScenarioRun): Promise<Source> {
   return { ...addressesOf(run, 'http'), client: { user: shopCredentials } };
 }
 
-/** Installs a source etcd with client TLS, set by flags, from its own CA and under the key names of cfssl. `issue` puts another certificate into a Secret. */
+/**
+ * Installs a source etcd with client TLS, set by flags, from its own CA and under the key names of cfssl. `issue` puts
+ * another certificate into a Secret.
+ */
 export async function installWithTLS(
   run: ScenarioRun,
 ): Promise<Source & { issue(secret: string, names: readonly string[]): Promise<void> }> {
@@ -247,7 +256,10 @@ export async function installWithTLS(
   };
 }
 
-/** Installs a source etcd whose Pods remove their member in a preStop hook. The shell passes no SIGTERM on, so the hook has time also on a slow node. */
+/**
+ * Installs a source etcd whose Pods remove their member in a preStop hook. The shell passes no SIGTERM on, so the hook
+ * has time also on a slow node.
+ */
 export async function installWithPreStopHook(run: ScenarioRun): Promise<Source> {
   const flags = [
     '--name=$(POD)',

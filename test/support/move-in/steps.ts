@@ -18,7 +18,10 @@ import type { Source } from './source.ts';
 /** The name of the standby EtcdCluster that a scenario migrates to. */
 export const standbyName = 'store';
 
-/** Runs a program with the scenario's kubeconfig and kubectl, and resolves to its stdout. Sets HOME, where kubectl keeps its cache. */
+/**
+ * Runs a program with the scenario's kubeconfig and kubectl, and resolves to its stdout. Sets HOME, where kubectl keeps
+ * its cache.
+ */
 export async function run(
   { kubeconfig, local }: ScenarioRun,
   program: string,
@@ -54,10 +57,16 @@ export async function runCommandsIn(scenarioRun: ScenarioRun, text: string): Pro
   }
 }
 
-/** Each stage of a migration changes the status. So a status that stands still for this long is the failure, and shows its cause. */
+/**
+ * Each stage of a migration changes the status. So a status that stands still for this long is the failure, and shows
+ * its cause.
+ */
 const stallTimeoutMs = 90_000;
 
-/** Waits until the standby cluster satisfies `isThere`, and throws if the migration stalls. `meanwhile`: what the user does about each new state. */
+/**
+ * Waits until the standby cluster satisfies `isThere`, and throws if the migration stalls. `meanwhile`: what the user
+ * does about each new state.
+ */
 export async function untilMigration(
   scenarioRun: ScenarioRun,
   what: string,
@@ -81,7 +90,10 @@ export async function untilMigration(
     throw new DeadlineMissed(`nothing leads to ${what}:\n${await etcdc(scenarioRun, 'status', standbyName)}`);
 }
 
-/** Summarizes a migration's progress in one string: the standby's phase, the plan's reason, and the reason of ReadyToSwitch. */
+/**
+ * Summarizes a migration's progress in one string: the standby's phase, the plan's reason, and the reason of
+ * ReadyToSwitch.
+ */
 function stateOf(cluster: EtcdCluster): string {
   const { standby, plan } = cluster.status ?? {};
   return [standby?.phase, plan?.reason, conditionOf(cluster, 'ReadyToSwitch')?.reason].join(' ');
@@ -111,7 +123,10 @@ export async function resultOf(scenarioRun: ScenarioRun, name: string): Promise<
   });
 }
 
-/** Requests the standby's cutover with the plugin, and resolves to the operation's name. Retries: the plugin refuses while ReadyToSwitch is briefly False. */
+/**
+ * Requests the standby's cutover with the plugin, and resolves to the operation's name. Retries: the plugin refuses
+ * while ReadyToSwitch is briefly False.
+ */
 export const requestSwitch = (scenarioRun: ScenarioRun): Promise<string> =>
   until(
     'a switch',
@@ -128,7 +143,10 @@ export function rollbackError(cause: string): Error {
   return new Failure(`the switch is taken back: ${cause}`);
 }
 
-/** Waits until the cutover has succeeded and the new cluster is settled. `stopSource`: what the user does where the operator cannot stop the old members. */
+/**
+ * Waits until the cutover has succeeded and the new cluster is settled. `stopSource`: what the user does where the
+ * operator cannot stop the old members.
+ */
 export async function waitForSwitch(
   scenarioRun: ScenarioRun,
   operation: string,
@@ -171,7 +189,10 @@ export async function leaveStandby(scenarioRun: ScenarioRun): Promise<void> {
 /** The two test writers of a migration: `open` keeps its connection, and `new` connects for each write. */
 export type Clients = Readonly<Record<'open' | 'new', Writer>>;
 
-/** Starts two writers that know only the source's Service: one never connects again, and the other connects for each write. */
+/**
+ * Starts two writers that know only the source's Service: one never connects again, and the other connects for each
+ * write.
+ */
 export async function startClients(scenarioRun: ScenarioRun, { endpoint, urls, client }: Source): Promise<Clients> {
   const members = async () => {
     const hasTakenOver = await getCluster(scenarioRun, standbyName).then(
@@ -199,7 +220,10 @@ export async function startClients(scenarioRun: ScenarioRun, { endpoint, urls, c
 export const keepWriting = (clients: Clients): Promise<unknown> =>
   Promise.all(Object.values(clients).map((each) => each.waitForWrites(20)));
 
-/** Expects that both writers still write after a migration, and that the three new members have every acknowledged write. The benchmark evaluates the gaps. */
+/**
+ * Expects that both writers still write after a migration, and that the three new members have every acknowledged
+ * write. The benchmark evaluates the gaps.
+ */
 export async function expectNothingLost(scenarioRun: ScenarioRun, clients: Clients): Promise<void> {
   await keepWriting(clients);
   for (const [kind, writer] of Object.entries(clients)) {

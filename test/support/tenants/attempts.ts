@@ -1,5 +1,5 @@
-// All that one tenant can try beside another one, with what etcd answers. The same table runs on plain etcd of each minor, and on a cluster
-// of the operator. docs/applications.md lists what etcd does not refuse.
+// All that one tenant can try beside another one, with what etcd answers. The same table runs on plain etcd of each
+// minor, and on a cluster of the operator. docs/applications.md lists what etcd does not refuse.
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { isVulnerable, type Vulnerability } from '../../../src/etcd/vulnerabilities.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
@@ -37,7 +37,10 @@ interface Attempt extends RunOptions {
 /** Matches etcd's error for a request that the user has no permission for. */
 const permissionDenied = /permission denied/;
 
-/** The marker value stored under the other tenant's prefix. No output may contain it, except where the table of attempts says so. */
+/**
+ * The marker value stored under the other tenant's prefix. No output may contain it, except where the table of attempts
+ * says so.
+ */
 const markerValueOf = (prefix: string): string => `only-for-${prefix.replaceAll('/', '-')}`;
 
 /** Splits a command line into arguments at each space. */
@@ -121,7 +124,10 @@ const leaseAttempts = ({ own, other, ownLease, otherLease, emptyLease }: Attempt
   allowedAttempt(`lease revoke ${emptyLease}`, /revoked/),
 ];
 
-/** The administrative etcdctl commands that a tenant tries. etcd must deny all but the member list and the endpoint status. */
+/**
+ * The administrative etcdctl commands that a tenant tries. etcd must deny all but the member list and the endpoint
+ * status.
+ */
 const clusterAttempts = ({ file }: AttemptContext): readonly Attempt[] => [
   ...[
     'user list',
@@ -143,7 +149,10 @@ const clusterAttempts = ({ file }: AttemptContext): readonly Attempt[] => [
   allowedAttempt('endpoint status', /^https:/),
 ];
 
-/** The input of the tenant isolation test: the tenant that tries, the other one, the etcd minor, and a file that etcdctl can write. */
+/**
+ * The input of the tenant isolation test: the tenant that tries, the other one, the etcd minor, and a file that etcdctl
+ * can write.
+ */
 export interface TenantPair {
   readonly tenant: Tenant;
   readonly other: Tenant;
@@ -151,11 +160,17 @@ export interface TenantPair {
   readonly file: string;
 }
 
-/** The output to expect of a tenant's attempt on this etcd version, which differs if the version has a known vulnerability. */
+/**
+ * The output to expect of a tenant's attempt on this etcd version, which differs if the version has a known
+ * vulnerability.
+ */
 const expectedOf = ({ answer, but }: Attempt, version: string): RegExp =>
   but !== undefined && isVulnerable(version, but[0]) ? but[1] : answer;
 
-/** Runs all etcdctl commands of the tenant isolation test. Returns a line for each unexpected output, and one if the other tenant's keys changed. */
+/**
+ * Runs all etcdctl commands of the tenant isolation test. Returns a line for each unexpected output, and one if the
+ * other tenant's keys changed.
+ */
 export async function findUnexpectedAnswers({ tenant, other, minor, file }: TenantPair): Promise<readonly string[]> {
   const secret = markerValueOf(other.prefix);
   await other.etcdctl(['put', `${other.prefix}a`, secret]);

@@ -15,7 +15,10 @@ export interface CreatedUsers {
   readonly users: readonly ObjectRef[];
 }
 
-/** Creates many EtcdUsers with certificates in a new namespace, and times how long until all are ready. The cluster must delegate keys to that namespace. */
+/**
+ * Creates many EtcdUsers with certificates in a new namespace, and times how long until all are ready. The cluster must
+ * delegate keys to that namespace.
+ */
 export async function createManyUsers(run: ScenarioRun, suffix: string): Promise<CreatedUsers> {
   const namespace = await tenantNamespace(run, suffix);
   const users = Array.from({ length: manyUsersCount }, (_, n) => ({ namespace, name: `app-${String(n)}` }));

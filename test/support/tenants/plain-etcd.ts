@@ -13,7 +13,10 @@ import { collectOutput, startProcess, type Etcdctl } from './program-output.ts';
 /** How clients connect to a test etcd: plain HTTP, TLS, or TLS with client certificates. */
 export type Transport = 'http' | 'https' | 'https with certificates';
 
-/** A handle to one real etcd member on loopback, without the operator: adds users, makes etcdctl clients, and restarts it. */
+/**
+ * A handle to one real etcd member on loopback, without the operator: adds users, makes etcdctl clients, and restarts
+ * it.
+ */
 export interface PlainEtcd extends AsyncDisposable {
   readonly url: string;
   readonly folder: string;
@@ -95,7 +98,10 @@ const untilWritable = (root: Etcdctl): Promise<boolean> =>
 /** The file paths of a CA certificate, a certificate and its private key. */
 type CertificatePaths = Readonly<Record<'ca' | 'certificate' | 'key', string>>;
 
-/** Creates a test CA. Returns functions that issue a certificate for a common name, as PEM texts or as files in `folder`. */
+/**
+ * Creates a test CA. Returns functions that issue a certificate for a common name, as PEM texts or as files in
+ * `folder`.
+ */
 async function certificatesIn(folder: string) {
   const lifetime = { startsAt: Date.now() - 3_600_000, endsAt: Date.now() + 3_600_000 };
   const authority = await issueAuthority('clients CA', lifetime);

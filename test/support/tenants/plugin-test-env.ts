@@ -9,7 +9,10 @@ import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { startCrdTestEnv, type CrdTestEnv } from '../environments/crd.ts';
 
-/** A test environment for the kubectl plugin: a real kube-apiserver without an operator, so a test writes each status itself. */
+/**
+ * A test environment for the kubectl plugin: a real kube-apiserver without an operator, so a test writes each status
+ * itself.
+ */
 export interface PluginTestEnv extends Pick<CrdTestEnv, 'api' | 'stop'> {
   /** With kubectl. */
   readonly path: string;
@@ -24,7 +27,9 @@ export interface PluginTestEnv extends Pick<CrdTestEnv, 'api' | 'stop'> {
   readerOf(namespace: string, resources: readonly string[]): Promise<string>;
 }
 
-/** Starts a real kube-apiserver with the CRDs and no operator, for tests that run the kubectl plugin from its sources. */
+/**
+ * Starts a real kube-apiserver with the CRDs and no operator, for tests that run the kubectl plugin from its sources.
+ */
 export async function startPluginTestEnv(): Promise<PluginTestEnv> {
   const program = await ensureBinaries(['kubernetes'], () => undefined);
   const testEnv = await startCrdTestEnv();

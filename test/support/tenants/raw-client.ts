@@ -5,7 +5,10 @@ import { Client, credentials } from '@grpc/grpc-js';
 import { RangeRequestSchema, RangeResponseSchema } from '../../../src/etcd/gen/rpc_pb.ts';
 import { grpcMetadataOf } from '../../../src/etcd/login-calls.ts';
 
-/** The protobuf bytes of an explicitly empty `range_end` in a RangeRequest: field 2 with length 0. Most encoders leave an empty field out. */
+/**
+ * The protobuf bytes of an explicitly empty `range_end` in a RangeRequest: field 2 with length 0. Most encoders leave
+ * an empty field out.
+ */
 const emptyRangeEnd = Uint8Array.of(0x12, 0);
 
 /** Logs in to an etcd over HTTP with a password. Returns a client for requests that etcdctl cannot send. */

@@ -1,4 +1,5 @@
-// Tenants in a scenario: namespaces beside that of the cluster, their EtcdUsers, and etcdctl with nothing but what a Secret has.
+// Tenants in a scenario: namespaces beside that of the cluster, their EtcdUsers, and etcdctl with nothing but what a
+// Secret has.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -27,7 +28,10 @@ export const prefixOf = (namespace: string): string => `/apps/${namespace}/`;
 /** A `spec.tls` that requires TLS of clients and peers. */
 export const requireTLS = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
 
-/** Builds a `spec.auth` that delegates a key prefix to each of these namespaces, and has the user `client` for the test writer. */
+/**
+ * Builds a `spec.auth` that delegates a key prefix to each of these namespaces, and has the user `client` for the test
+ * writer.
+ */
 export const authDelegatingTo = (...tenants: readonly string[]): NonNullable<ClusterSpecInput['auth']> => ({
   enabled: true,
   roles: [{ name: 'writer', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] }],
@@ -73,7 +77,10 @@ export async function secretAt({ api }: ScenarioRun, at: ObjectRef): Promise<Sec
 export const secretOfUser = (run: ScenarioRun, { namespace, name }: ObjectRef): Promise<SecretValues> =>
   secretAt(run, { namespace, name: `${name}-etcd` });
 
-/** Starts a writer with a new EtcdUser that has a password. Each of its clients connects and logs in once, as an application does. */
+/**
+ * Starts a writer with a new EtcdUser that has a password. Each of its clients connects and logs in once, as an
+ * application does.
+ */
 export async function startPasswordWriter(run: ScenarioRun): Promise<Writer> {
   const at = { namespace: run.namespace, name: 'shop' };
   await applyUser(run, at, { login: 'Password', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] });
@@ -89,7 +96,10 @@ async function createTempFolder(run: ScenarioRun): Promise<string> {
   return folder;
 }
 
-/** Environment variables that raise etcdctl's timeouts: on a busy machine, the check of a password takes longer than the default 2 s. */
+/**
+ * Environment variables that raise etcdctl's timeouts: on a busy machine, the check of a password takes longer than the
+ * default 2 s.
+ */
 const longTimeouts = { ETCDCTL_DIAL_TIMEOUT: '30s', ETCDCTL_COMMAND_TIMEOUT: '30s' };
 
 /** Returns a function that runs commands where Services can be dialled, with etcdctl in the PATH. */

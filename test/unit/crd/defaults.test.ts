@@ -1,4 +1,5 @@
-// A spec as the operator reads it. test/contract/crd/crd-values.test.ts compares the defaults with those of a real API server.
+// A spec as the operator reads it. test/contract/crd/crd-values.test.ts compares the defaults with those of a real API
+// server.
 import { expect, test } from '@jest/globals';
 import { withDefaults } from '../../../src/crd/defaults.ts';
 

@@ -1,5 +1,6 @@
-// Today's CRDs have all that those of earlier releases had, and accept what those stored. A new or changed rule of an old field needs `unlessStored`.
-// The test data never changes: its lines are what `crdOutlineOf` returns for manifests/crd of each release.
+// Today's CRDs have all that those of earlier releases had, and accept what those stored. A new or changed rule of an
+// old field needs `unlessStored`. The test data never changes: its lines are what `crdOutlineOf` returns for
+// manifests/crd of each release.
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { unlessStored } from '../../../src/crd/schema/schema.ts';

@@ -7,7 +7,10 @@ import { openApi } from '../../support/e2e/api.ts';
 import { podKind } from '../../support/e2e/kinds.ts';
 import { until } from '../../support/e2e/wait.ts';
 
-/** Answers every call with two events, the second in two pieces, and goes on listening. The other calls are told how many it broke off. */
+/**
+ * Answers every call with two events, the second in two pieces, and goes on listening. The other calls are told how
+ * many it broke off.
+ */
 const proxy = `#!${process.execPath}
 const socket = process.argv.find((one) => one.startsWith('--unix-socket=')).slice(14);
 let broken = 0;

@@ -1,4 +1,5 @@
-// Continuous backups of format 1 still open, with a task as bc0428a2 wrote it. test/contract/history/history-earlier.test.ts restores them.
+// Continuous backups of format 1 still open, with a task as bc0428a2 wrote it.
+// test/contract/history/history-earlier.test.ts restores them.
 import { expect, test } from '@jest/globals';
 import { historyFolderOf, parseHistoryIndex } from '../../../src/agent/history/names.ts';
 import { listKeyChanges } from '../../../src/agent/keys/list-changes.ts';

@@ -1,4 +1,5 @@
-// A restore that version 0.1.0 has begun goes on after an upgrade of the operator: its Pod has the hash that this version expects.
+// A restore that version 0.1.0 has begun goes on after an upgrade of the operator: its Pod has the hash that this
+// version expects.
 import { expect, test } from '@jest/globals';
 import { annotations } from '../../../src/crd/labels.ts';
 import { podFor, type PodKind } from '../../support/builders/agent-pods.ts';

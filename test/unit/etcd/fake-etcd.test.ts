@@ -1,4 +1,5 @@
-// The fake is trusted by the tests of the loop, so what it catches is shown here; what it answers is in the contract suite.
+// The fake is trusted by the tests of the loop, so what it catches is shown here; what it answers is in the contract
+// suite.
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { FakeEtcd } from '../../support/fakes/etcd.ts';
 import { FakeDisk } from '../../support/fakes/raft-log.ts';

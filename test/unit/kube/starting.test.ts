@@ -1,4 +1,5 @@
-// A refusal of an API server that starts is no missing permission. test/contract/kube/apiserver-restart.test.ts has the real answers.
+// A refusal of an API server that starts is no missing permission. test/contract/kube/apiserver-restart.test.ts has the
+// real answers.
 import { expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { StartupDetector, type ProbeResponse } from '../../../src/kube/starting.ts';

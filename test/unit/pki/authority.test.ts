@@ -1,4 +1,5 @@
-// The order in which a CA changes. `run` lets members restart one after another between all steps, and checks that they always trust each other.
+// The order in which a CA changes. `run` lets members restart one after another between all steps, and checks that they
+// always trust each other.
 import { describe, expect, test } from '@jest/globals';
 import { caLifetimeMs, nextCARotationStep, type CAState, type CARotationStep } from '../../../src/pki/authority.ts';
 import type { CertificateFacts } from '../../../src/pki/certificate.ts';

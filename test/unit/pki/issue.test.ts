@@ -1,4 +1,5 @@
-// Certificates as OpenSSL sees them: Node's TLS is OpenSSL. The contract tests show that every version of etcd accepts them.
+// Certificates as OpenSSL sees them: Node's TLS is OpenSSL. The contract tests show that every version of etcd accepts
+// them.
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type PeerCertificate } from 'node:tls';

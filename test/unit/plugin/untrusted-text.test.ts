@@ -1,4 +1,5 @@
-// All commands, on objects in which each free text has an option, a shell command, escape sequences and a line of its own.
+// All commands, on objects in which each free text has an option, a shell command, escape sequences and a line of its
+// own.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';

@@ -1,4 +1,5 @@
-// The package `yaml` reads what the plugin writes. test/contract/plugin/plugin-untrusted-text.test.ts gives the same to kubectl.
+// The package `yaml` reads what the plugin writes. test/contract/plugin/plugin-untrusted-text.test.ts gives the same to
+// kubectl.
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { yamlComment, yamlDocument, yamlString } from '../../../src/plugin/yaml.ts';

@@ -1,4 +1,5 @@
-// The probes of the operator tolerate a node without free CPU. test/contract/packaging/chart.test.ts shows that the chart has the same ones.
+// The probes of the operator tolerate a node without free CPU. test/contract/packaging/chart.test.ts shows that the
+// chart has the same ones.
 import { readFileSync } from 'node:fs';
 import type { V1Deployment } from '@kubernetes/client-node';
 import { expect, test } from '@jest/globals';

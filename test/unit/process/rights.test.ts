@@ -1,5 +1,5 @@
-// The roles of the operator allow what its code does, and nothing else. The calls come from the operator itself: a long life of a cluster,
-// watches, Events, Leases and CRDs, on the fake API server.
+// The roles of the operator allow what its code does, and nothing else. The calls come from the operator itself: a long
+// life of a cluster, watches, Events, Leases and CRDs, on the fake API server.
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
@@ -294,7 +294,9 @@ const sorted = (rights: Iterable<string>): readonly string[] => [...new Set(righ
 /** An API server can demand this right for owner references. No call names it. */
 const forOwners = 'update etcdclusters/finalizers';
 
-/** Agents get the image of the operator's own Pod. An operator for some namespaces has no other right to read this Pod. */
+/**
+ * Agents get the image of the operator's own Pod. An operator for some namespaces has no other right to read this Pod.
+ */
 const ofOwnPod = 'get pods';
 
 test('each right is used, and each call is allowed', async () => {

@@ -1,5 +1,6 @@
-// What each client sends to the endpoint of its destination: docs/stores.md has the table. The store and the services for tokens are mocks on
-// loopback. Each test replaces the whole environment, so that no library falls back to a metadata address, a cloud or a proxy.
+// What each client sends to the endpoint of its destination: docs/stores.md has the table. The store and the services
+// for tokens are mocks on loopback. Each test replaces the whole environment, so that no library falls back to a
+// metadata address, a cloud or a proxy.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

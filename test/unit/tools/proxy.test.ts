@@ -1,4 +1,5 @@
-// Which proxy settings `npm run release` gives to Node. test/contract/packaging/release-command.test.ts uses a real proxy.
+// Which proxy settings `npm run release` gives to Node. test/contract/packaging/release-command.test.ts uses a real
+// proxy.
 import { expect, test } from '@jest/globals';
 import { proxyEnvironment } from '../../../tools/preflight/proxy.mjs';
 

@@ -1,4 +1,5 @@
-// The hash decides whether a member is behind its spec: it must not change with the order of fields, nor between releases.
+// The hash decides whether a member is behind its spec: it must not change with the order of fields, nor between
+// releases.
 import { describe, expect, test } from '@jest/globals';
 import { hash } from '../../../src/values/hash.ts';
 

@@ -7,7 +7,10 @@ import { ApiError, apiClientOver, type Api, type Stored } from '../../../test/su
 import { addressesIn, apiserverPort } from '../../cluster/addresses.ts';
 import { pkiFolder } from '../../cluster/layout.ts';
 
-/** Creates a Kubernetes API client that bypasses `kubectl proxy`. Each has its own connections, and its own queue of requests that wait for them. */
+/**
+ * Creates a Kubernetes API client that bypasses `kubectl proxy`. Each has its own connections, and its own queue of
+ * requests that wait for them.
+ */
 export function directApi(): Api {
   const read = (file: string) => readFileSync(`${pkiFolder}/${file}`);
   const secureContext = createSecureContext({ ca: read('ca.crt'), cert: read('admin.crt'), key: read('admin.key') });
@@ -33,7 +36,10 @@ export async function watchForever<T extends KubeObject>(
   }
 }
 
-/** Sends a request for each item, eight at a time: as fast as the API server takes them, but none waits in a queue past its deadline. */
+/**
+ * Sends a request for each item, eight at a time: as fast as the API server takes them, but none waits in a queue past
+ * its deadline.
+ */
 export async function forEachConcurrently<T>(all: readonly T[], request: (each: T) => Promise<void>): Promise<void> {
   const left = all.values();
   const worker = async () => {

@@ -7,10 +7,16 @@ import { waitTimeoutSeconds } from '../../../test/support/e2e/wait.ts';
 import { watchForever, namespacedNameOf, type NamespacedName } from './api.ts';
 import { clusterName, schedulerName, clusterSize, storageClassName } from './layout.ts';
 
-/** Extra timeout for each cluster: the last ones of a thousand are created on a machine that is half busy with the others. */
+/**
+ * Extra timeout for each cluster: the last ones of a thousand are created on a machine that is half busy with the
+ * others.
+ */
 const timeoutSecondsPerCluster = 3;
 
-/** Creates the EtcdClusters of the fleet benchmark, one in each namespace, tracks their statuses with one watch, and times waits on them. */
+/**
+ * Creates the EtcdClusters of the fleet benchmark, one in each namespace, tracks their statuses with one watch, and
+ * times waits on them.
+ */
 export class FleetClusters {
   readonly #api: Api;
   readonly #statuses = new Map<string, EtcdClusterStatus | undefined>();

@@ -8,7 +8,9 @@ import { numberedNames, clusterSize } from './layout.ts';
 import { scrapeReplicas, parseRequestCounts } from './replicas.ts';
 import { cpuSecondsByProgram, growthOf, formatCounts, operatorProgram, peakOfOperatorMB } from './usage.ts';
 
-/** The namespaces of the three clusters that exist before the fleet is created, and lose members during its creation. */
+/**
+ * The namespaces of the three clusters that exist before the fleet is created, and lose members during its creation.
+ */
 const olderNamespaces = numberedNames('fleet-older-', 3);
 
 /** The wait before a membership change: etcd accepts a new member only when the voters have been connected for 5 s. */
@@ -21,7 +23,10 @@ const progressIntervalMs = 30_000;
 /** The benchmark's target time for creating the fleet. It applies only to this number of clusters. */
 const creationTarget = { clusters: 300, seconds: 240 };
 
-/** Measures the creation of all clusters of the fleet at once, and the replacement of a lost member before and during it. */
+/**
+ * Measures the creation of all clusters of the fleet at once, and the replacement of a lost member before and during
+ * it.
+ */
 export async function measureCreation(fleet: Fleet): Promise<void> {
   const { api, clusters, namespaces, note } = fleet;
   await forEachConcurrently([...olderNamespaces, ...namespaces], (namespace) => createNamespace(api, namespace));
@@ -37,7 +42,10 @@ export async function measureCreation(fleet: Fleet): Promise<void> {
   if (meanwhile.length > 0) note({ title: 'a lost member is replaced during the creation, s', values: meanwhile });
 }
 
-/** Creates all EtcdClusters of the fleet at once, and records the time and the operator's API requests, CPU and peak memory. */
+/**
+ * Creates all EtcdClusters of the fleet at once, and records the time and the operator's API requests, CPU and peak
+ * memory.
+ */
 async function createAll({ api, clusters, namespaces, note }: Fleet): Promise<void> {
   const { length } = namespaces;
   const before = { requests: parseRequestCounts(await scrapeReplicas(api)), cpu: cpuSecondsByProgram() };
@@ -72,7 +80,9 @@ async function loseMembers(fleet: Fleet, signal: AbortSignal): Promise<number[]>
   return times;
 }
 
-/** Destroys a follower's volume, and resolves to the seconds until three other voters serve, whatever the status says. */
+/**
+ * Destroys a follower's volume, and resolves to the seconds until three other voters serve, whatever the status says.
+ */
 async function replaceMember({ api, clusters, members }: Fleet, namespace: string): Promise<number> {
   const lost = clusters.findHealthyMember(namespace, 'follower');
   const replaced = clusters.secondsUntil(`a replacement for ${lost.name} in ${namespace}`, [namespace], () => {

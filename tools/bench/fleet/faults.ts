@@ -1,4 +1,5 @@
-// After a long idle time, members and a replica fail. The figures say how long the operator needs to notice, and to act.
+// After a long idle time, members and a replica fail. The figures say how long the operator needs to notice, and to
+// act.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseShardTable } from '../../../src/kube/sharding/shard-table.ts';
 import { podKind } from '../../../test/support/e2e/kinds.ts';
@@ -18,7 +19,10 @@ const betweenFaultsMs = 700;
 
 const isEven = (n: number): boolean => n % 2 === 0;
 
-/** Kills some members of the fleet and makes others hang, and records how long until the status reports each as unhealthy. */
+/**
+ * Kills some members of the fleet and makes others hang, and records how long until the status reports each as
+ * unhealthy.
+ */
 export async function measureFailureDetection(fleet: Fleet): Promise<void> {
   const { clusters, namespaces, note } = fleet;
   const sample = sampleOf(namespaces, 2 * faultsPerKind);
@@ -38,7 +42,10 @@ export async function measureFailureDetection(fleet: Fleet): Promise<void> {
 const secondsUntilReportedUnhealthy = ({ clusters }: Fleet, member: NamespacedName): Promise<number> =>
   clusters.secondsUntil(`the status to name ${keyOf(member)}`, [member.namespace], () => !clusters.isHealthy(member));
 
-/** Kills a simulated member, and resolves to the seconds until the status reports it. Then deletes its Pod, so that it recovers. */
+/**
+ * Kills a simulated member, and resolves to the seconds until the status reports it. Then deletes its Pod, so that it
+ * recovers.
+ */
 async function killMember(fleet: Fleet, member: NamespacedName): Promise<number> {
   fleet.kubelet.kill(member);
   const seconds = await secondsUntilReportedUnhealthy(fleet, member);
@@ -85,7 +92,10 @@ async function secondsUntilTakeover(fleet: Fleet, killed: readonly string[]): Pr
 const shardOwners = async (fleet: Fleet): Promise<readonly string[]> =>
   parseShardTable(await operatorLease(fleet))?.owners ?? [];
 
-/** Kills the operator replica with the most clusters, and times takeover and first repairs. Some of them lose a Pod just then; half of these were unhealthy. */
+/**
+ * Kills the operator replica with the most clusters, and times takeover and first repairs. Some of them lose a Pod just
+ * then; half of these were unhealthy.
+ */
 export async function measureReplicaFailover(fleet: Fleet): Promise<void> {
   const { api, local, clusters, kubelet, note } = fleet;
   const pages = await scrapeReplicas(api);

@@ -18,7 +18,10 @@ export interface FleetTask {
   readonly images: OperatorImages | undefined;
 }
 
-/** The context that all parts of the fleet benchmark share: API client, simulated members and kubelet, the clusters, and the recorder of figures. */
+/**
+ * The context that all parts of the fleet benchmark share: API client, simulated members and kubelet, the clusters, and
+ * the recorder of figures.
+ */
 export interface Fleet {
   readonly api: Api;
   readonly local: Cluster;

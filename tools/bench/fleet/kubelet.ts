@@ -1,5 +1,6 @@
-// Scheduler and kubelets of a fleet: each Pod of a member comes up as a fake member at an address of its own. As in Kubernetes, a Pod gets
-// its node when its PVC is bound, and a container that waits is tried again when its Pod changes, or after ten seconds.
+// Scheduler and kubelets of a fleet: each Pod of a member comes up as a fake member at an address of its own. As in
+// Kubernetes, a Pod gets its node when its PVC is bound, and a container that waits is tried again when its Pod
+// changes, or after ten seconds.
 import { ticketName } from '../../../src/controllers/cluster/desired/names.ts';
 import type { ConfigMap, Pod } from '../../../src/kube/objects.ts';
 import { pathOf, type Api, type Stored } from '../../../test/support/e2e/api.ts';
@@ -15,7 +16,9 @@ import { provisionVolumes } from './volumes.ts';
 /** How long the fake kubelet waits before it tries again to start a waiting container. */
 const containerRetryMs = 10_000;
 
-/** How long the fake kubelet takes to notice that a container has ended: a kubelet lists its containers once a second. */
+/**
+ * How long the fake kubelet takes to notice that a container has ended: a kubelet lists its containers once a second.
+ */
 const relistIntervalMs = 1_000;
 
 /** What the fake kubelet keeps for one Pod. */
@@ -33,7 +36,10 @@ interface PodState {
   outdated?: string | undefined;
 }
 
-/** The scheduler and kubelets of the fleet benchmark: binds member Pods to nodes, runs a fake etcd member for each, and writes their status. */
+/**
+ * The scheduler and kubelets of the fleet benchmark: binds member Pods to nodes, runs a fake etcd member for each, and
+ * writes their status.
+ */
 export class FakeKubelet {
   readonly #api: Api;
   readonly #members: FleetMembers;
@@ -180,7 +186,10 @@ const metadataOf = ({ metadata }: Stored<Pod>): string => JSON.stringify([metada
 /** Whether the fake kubelet has waited long enough to try again to start a Pod's container. */
 const isRetryDue = ({ tried }: PodState): boolean => performance.now() - (tried?.at ?? -Infinity) >= containerRetryMs;
 
-/** Whether the fake kubelet starts a Pod's stopped container now: a retry is due, or it never ran and the Pod has changed. Never after `kill`. */
+/**
+ * Whether the fake kubelet starts a Pod's stopped container now: a retry is due, or it never ran and the Pod has
+ * changed. Never after `kill`.
+ */
 function shouldStartContainer(place: PodState): boolean {
   if (place.isBroken === true || place.sandbox.state?.running !== undefined) return false;
   return isRetryDue(place) || (place.sandbox.started === 0 && place.tried?.metadata !== metadataOf(place.pod));

@@ -1,6 +1,9 @@
 // Addresses, nodes and names of a fleet. Pure.
 
-/** The address range of the simulated members: in the run's own network namespace, and outside of all that is used in it. */
+/**
+ * The address range of the simulated members: in the run's own network namespace, and outside of all that is used in
+ * it.
+ */
 export const memberCIDR = '10.250.0.0/16';
 
 /** The IP address of the n-th member, from 0. */
@@ -11,7 +14,10 @@ export const storageClassName = 'fleet';
 /** The scheduler name on the fleet's Pods, which leaves them to the benchmark's fake scheduler and kubelet. */
 export const schedulerName = 'fleet';
 
-/** The name of each EtcdCluster of the fleet. Each has a namespace of its own, as the etcd of a hosted control plane has. */
+/**
+ * The name of each EtcdCluster of the fleet. Each has a namespace of its own, as the etcd of a hosted control plane
+ * has.
+ */
 export const clusterName = 'etcd';
 /** The number of members in each cluster of the fleet. */
 export const clusterSize = 3;

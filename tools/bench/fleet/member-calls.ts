@@ -17,7 +17,10 @@ interface RpcHandler {
   readonly answer: (etcd: Etcd, at: Endpoint, request: Uint8Array) => Promise<Uint8Array>;
 }
 
-/** Builds the method path and the handler for a read-only gRPC call to a fake member, with protobuf decoding and encoding. */
+/**
+ * Builds the method path and the handler for a read-only gRPC call to a fake member, with protobuf decoding and
+ * encoding.
+ */
 function readHandler<I extends DescMessage, O extends DescMessage>(
   { name, parent, input, output }: DescMethodUnary<I, O>,
   answerTo: (etcd: Etcd, at: Endpoint, request: MessageShape<I>) => Promise<MessageInitShape<O>>,

@@ -1,5 +1,5 @@
-// A fake member behind etcd's two listeners: gRPC and /version for clients, and metrics. The HTTP/2 of Node.js serves gRPC: a server of grpc-js
-// for each of 3,000 members would cost as much as the operator.
+// A fake member behind etcd's two listeners: gRPC and /version for clients, and metrics. The HTTP/2 of Node.js serves
+// gRPC: a server of grpc-js for each of 3,000 members would cost as much as the operator.
 import { once } from 'node:events';
 import { createServer as createPages, type Server as Pages } from 'node:http';
 import { createServer as createCalls, type ServerHttp2Stream } from 'node:http2';
@@ -11,7 +11,9 @@ import { clientPort, metricsPort } from '../../../src/etcd/arguments.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
 import { rpcHandlers, metricsPage } from './member-calls.ts';
 
-/** A fake etcd member to serve over the network: its cluster, address and ID, and a callback for changes of the cluster. */
+/**
+ * A fake etcd member to serve over the network: its cluster, address and ID, and a callback for changes of the cluster.
+ */
 export interface ServedMember {
   readonly etcd: Etcd;
   readonly host: string;
@@ -20,7 +22,9 @@ export interface ServedMember {
   readonly onChange: () => void;
 }
 
-/** Serves the fake member at its address. Resolves to a function that closes all sockets, as the end of a process does. */
+/**
+ * Serves the fake member at its address. Resolves to a function that closes all sockets, as the end of a process does.
+ */
 export async function serveMember(served: ServedMember): Promise<() => void> {
   const at = { host: served.host, serverName: served.host };
   const grpc = createCalls().on('stream', (stream, { ':path': path = '' }) => {

@@ -3,10 +3,16 @@ import type { StartOptions } from '../../../test/support/fakes/etcd-start.ts';
 import { FakeEtcd } from '../../../test/support/fakes/etcd.ts';
 import { serveMember } from './member-server.ts';
 
-/** For how many seconds a fake etcd is ticked after a start, stop or change. Later, time changes nothing in it, so an idle fleet costs no ticks. */
+/**
+ * For how many seconds a fake etcd is ticked after a start, stop or change. Later, time changes nothing in it, so an
+ * idle fleet costs no ticks.
+ */
 const activeTicks = 15;
 
-/** The simulated etcd members of the fleet benchmark: one fake etcd for each namespace, and the network listeners of its members. */
+/**
+ * The simulated etcd members of the fleet benchmark: one fake etcd for each namespace, and the network listeners of its
+ * members.
+ */
 export class FleetMembers {
   readonly #etcds = new Map<string, FakeEtcd>();
   /** The ticks that are left. */

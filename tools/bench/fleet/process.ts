@@ -1,5 +1,5 @@
-// Runs inside the local cluster: simulates the nodes and the members of a fleet, and measures the operator. Arguments: the name of the local
-// cluster, and a FleetTask as JSON.
+// Runs inside the local cluster: simulates the nodes and the members of a fleet, and measures the operator. Arguments:
+// the name of the local cluster, and a FleetTask as JSON.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { attachCluster } from '../../cluster/cluster.ts';
@@ -20,10 +20,14 @@ import { renewNodeLeases, makeNodes } from './nodes.ts';
 import { raiseMemoryLimit, measureIdleFleet, measureOneReplica, measureRebalance } from './replicas.ts';
 import { makeStorageClass } from './volumes.ts';
 
-/** Runs all measurements of the fleet benchmark. If one of the steps after the creation fails, the others still print their figures. */
+/**
+ * Runs all measurements of the fleet benchmark. If one of the steps after the creation fails, the others still print
+ * their figures.
+ */
 async function measure(fleet: Fleet, task: FleetTask): Promise<void> {
   const { replicas, rows } = task;
-  // The three real nodes would spend the machine on rules for Services that no simulated member uses. The rules that they have stay.
+  // The three real nodes would spend the machine on rules for Services that no simulated member uses. The rules that
+  // they have stay.
   for (const node of realNodes) await fleet.local.signal(`kube-proxy-${node.name}`, 'SIGSTOP');
   await scaleTo(fleet, 0);
   await raiseMemoryLimit(fleet);

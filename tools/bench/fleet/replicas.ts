@@ -46,7 +46,10 @@ export function assertAllOwned(pages: MetricsByReplica, namespaces: readonly str
 
 const pollIntervalMs = 5_000;
 
-/** After how many polls without a change the rebalancing counts as over: longer than a new replica waits for its first clusters. */
+/**
+ * After how many polls without a change the rebalancing counts as over: longer than a new replica waits for its first
+ * clusters.
+ */
 const stablePolls = 5;
 
 /** Scales the operator up, and records the time until no cluster moves between replicas any more. */
@@ -74,7 +77,10 @@ export async function measureRebalance(fleet: Fleet, replicas: number): Promise<
 /** The wait before idle costs are measured, so that the activity after the fleet's creation has ended. */
 const settleMs = 45_000;
 
-/** The interval between metrics scrapes of the idle operator: as usual for Prometheus, because each page costs the replica CPU. */
+/**
+ * The interval between metrics scrapes of the idle operator: as usual for Prometheus, because each page costs the
+ * replica CPU.
+ */
 const scrapeSeconds = 30;
 
 /** Measures one replica with all clusters. To compare two operators, each gets a new process and the same clusters. */
@@ -129,7 +135,9 @@ export async function measureIdleFleet(
   console.log(`seconds of CPU: ${formatCounts(growthOf(cpu, cpuSecondsByProgram()))}`);
 }
 
-/** Sums the Kubernetes API requests of all operator replicas from their metrics pages, by verb, kind and status code. */
+/**
+ * Sums the Kubernetes API requests of all operator replicas from their metrics pages, by verb, kind and status code.
+ */
 export function parseRequestCounts(pages: MetricsByReplica): Map<string, number> {
   const samples = metricSamples([...pages.values()].join('\n'), 'etcd_operator_kube_request_duration_seconds_count');
   const requests = new Map<string, number>();

@@ -34,7 +34,10 @@ export async function measurePuts(app: string): Promise<Measurement[]> {
   ];
 }
 
-/** Measures a delete of 300,000 keys in one revision, under `etcdctl watch` and then under a recorder, and the key restore that brings them back. */
+/**
+ * Measures a delete of 300,000 keys in one revision, under `etcdctl watch` and then under a recorder, and the key
+ * restore that brings them back.
+ */
 export async function measureMassDelete(app: string): Promise<Measurement[]> {
   const baseline = await deleteUnderEtcdctl(app);
   await using member = await RecordedMember.start(app);
@@ -68,7 +71,10 @@ export async function measureMassDelete(app: string): Promise<Measurement[]> {
   ];
 }
 
-/** Measures the peak memory of a key restore of 10 MB values: half from the base snapshot and half from segments, over other large values. */
+/**
+ * Measures the peak memory of a key restore of 10 MB values: half from the base snapshot and half from segments, over
+ * other large values.
+ */
 export async function measureLargeKeyRestore(app: string): Promise<Measurement[]> {
   await using member = await RecordedMember.start(app);
   const { client, recording, destination } = member;
@@ -86,7 +92,9 @@ export async function measureLargeKeyRestore(app: string): Promise<Measurement[]
   return [singleMeasurement('key restore of 16 values of 10 MB: agent at its peak, MB', mb, agentLimitMB)];
 }
 
-/** Measures a member's CPU seconds for a delete of 300,000 keys under `etcdctl watch`, as the baseline for the recorder. */
+/**
+ * Measures a member's CPU seconds for a delete of 300,000 keys under `etcdctl watch`, as the baseline for the recorder.
+ */
 async function deleteUnderEtcdctl(app: string): Promise<number> {
   await using member = await RecordedMember.start(app);
   await member.client.putMany(smallKeys(300_000));
@@ -95,7 +103,10 @@ async function deleteUnderEtcdctl(app: string): Promise<number> {
   return seconds;
 }
 
-/** Measures the time and the feeder's CPU and memory until a standby has applied a delete of 300,000 keys in one revision. */
+/**
+ * Measures the time and the feeder's CPU and memory until a standby has applied a delete of 300,000 keys in one
+ * revision.
+ */
 export async function measureStandbyDelete(app: string): Promise<Measurement[]> {
   await using move = await Migration.open({ from: '3.6', sourceOptions: memberOptions });
   move.program = [...operatorSettings.entrypoint.slice(1, -1), `${app}/agent.js`];
@@ -119,7 +130,10 @@ export async function measureStandbyDelete(app: string): Promise<Measurement[]> 
   ];
 }
 
-/** Counts the gaps of the recorder and of `etcdctl watch` in a minute of 1,000 writes a second. Every 5 s, all but the last 1,000 revisions are compacted. */
+/**
+ * Counts the gaps of the recorder and of `etcdctl watch` in a minute of 1,000 writes a second. Every 5 s, all but the
+ * last 1,000 revisions are compacted.
+ */
 export async function measureCompactions(app: string): Promise<Measurement[]> {
   await using member = await RecordedMember.start(app);
   await using _ = await member.startRecorder();

@@ -1,4 +1,5 @@
-// The lease cases of the benchmark `large`. CPU seconds depend on the machine, so a burst also gets a baseline and a lower bound.
+// The lease cases of the benchmark `large`. CPU seconds depend on the machine, so a burst also gets a baseline and a
+// lower bound.
 import { connect } from 'node:http2';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ttlLookupsPerRound } from '../../../src/agent/history/follow/member-connection.ts';
@@ -35,7 +36,10 @@ export async function measureLeaseBurst(app: string): Promise<Measurement[]> {
   ];
 }
 
-/** Measures a just-started recorder's CPU in a burst of puts with new leases, and its CPU and memory when a member with 100,000 leases restarts. */
+/**
+ * Measures a just-started recorder's CPU in a burst of puts with new leases, and its CPU and memory when a member with
+ * 100,000 leases restarts.
+ */
 export async function measureManyLeases(app: string): Promise<Measurement[]> {
   await using member = await RecordedMember.start(app);
   await using recorder = await member.startRecorder();
@@ -59,7 +63,10 @@ export async function measureManyLeases(app: string): Promise<Measurement[]> {
   ];
 }
 
-/** Measures two baselines for the lease burst: the same puts without leases, and the recorder of the previous release, whose bundle is in `previousApp`. */
+/**
+ * Measures two baselines for the lease burst: the same puts without leases, and the recorder of the previous release,
+ * whose bundle is in `previousApp`.
+ */
 export async function measureLeaseBaselines(app: string, previousApp: string): Promise<Measurement[]> {
   const plain = await measureBurst(app, ({ client }, n) => client.putMany(singlePuts(1, 330, `/plain/${n}/`)));
   const previous = await measureBurst(previousApp, putWithLease);
@@ -69,7 +76,10 @@ export async function measureLeaseBaselines(app: string, previousApp: string): P
   ];
 }
 
-/** The lag and the CPU seconds of a recorder in a burst. It has recorded other puts before, as in production: V8 compiles its code only once. */
+/**
+ * The lag and the CPU seconds of a recorder in a burst. It has recorded other puts before, as in production: V8
+ * compiles its code only once.
+ */
 async function measureBurst(app: string, write: (member: RecordedMember, n: number) => Promise<unknown>) {
   await using member = await RecordedMember.start(app);
   await using recorder = await member.startRecorder();

@@ -19,7 +19,9 @@ export const intervalMs = 2_000;
 /** The options with which a benchmark's etcd member accepts values of 10 MB. */
 export const memberOptions = { maxRequestSize: 11e6 };
 
-/** One real etcd member for a benchmark, beside which a backup recorder and `etcdctl watch` can be started as processes. */
+/**
+ * One real etcd member for a benchmark, beside which a backup recorder and `etcdctl watch` can be started as processes.
+ */
 export class RecordedMember implements AsyncDisposable {
   readonly recording: Recording;
   readonly client: BulkClient;

@@ -15,7 +15,10 @@ import type { Monitor } from './monitor.ts';
 import { formatLongest } from './pauses.ts';
 import { tlsSecret, tlsSpec } from './tls.ts';
 
-/** The context of the benchmark `lifecycle`: its scenario run, the size of the database, and the monitor that measures each step. */
+/**
+ * The context of the benchmark `lifecycle`: its scenario run, the size of the database, and the monitor that measures
+ * each step.
+ */
 export interface LifecycleRun extends LocalTrial {
   readonly gigabytes: number;
   readonly monitor: Monitor;
@@ -71,7 +74,9 @@ export const upgrade = (run: LifecycleRun): Promise<void> =>
 export const defragment = (run: LifecycleRun): Promise<void> =>
   measureUnderWriter(run, 'defragment', () => runOperation(run, 'Defragment'));
 
-/** Measures a benchmark step and its longest write pause while a client writes, and then verifies that no write is lost. */
+/**
+ * Measures a benchmark step and its longest write pause while a client writes, and then verifies that no write is lost.
+ */
 export async function measureUnderWriter(run: LifecycleRun, step: string, work: () => Promise<void>): Promise<void> {
   const writer = await startWriter(run, clusterName, { name: `writer-${step}` });
   await run.monitor.measure(step, work, describePause(writer));
@@ -108,7 +113,10 @@ export async function changeSpec(run: LifecycleRun, spec: object): Promise<void>
   await untilSettled(run, clusterName);
 }
 
-/** Creates an EtcdOperation of this type, and waits until it has ended and the cluster is settled. Throws unless it succeeds. */
+/**
+ * Creates an EtcdOperation of this type, and waits until it has ended and the cluster is settled. Throws unless it
+ * succeeds.
+ */
 export async function runOperation(run: LifecycleRun, type: string, fields: object = {}): Promise<void> {
   const metadata = { namespace: run.namespace, name: type.toLowerCase() };
   const operation: object = { metadata, spec: { clusterName, type, ...fields } };

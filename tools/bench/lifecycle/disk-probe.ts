@@ -7,7 +7,9 @@ import { cacheFolder } from '../../build/catalog.mjs';
 
 const intervalMs = 50;
 
-/** Appends a page to a file of its own and syncs it, as etcd does with its WAL, until aborted. Resolves to each sync. */
+/**
+ * Appends a page to a file of its own and syncs it, as etcd does with its WAL, until aborted. Resolves to each sync.
+ */
 export async function probeDisk(signal: AbortSignal): Promise<readonly Span[]> {
   const path = join(cacheFolder(), `disk-probe-${process.pid}`);
   await using file = await open(path, 'a');

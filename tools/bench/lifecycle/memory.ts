@@ -1,4 +1,5 @@
-// The memory of the processes in Pods, from /proc. The figures of a cgroup include the page cache, which grows with each file.
+// The memory of the processes in Pods, from /proc. The figures of a cgroup include the page cache, which grows with
+// each file.
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { MemberPod } from '../../../test/support/e2e/members.ts';
@@ -18,7 +19,10 @@ export function sampleMemory(pods: readonly MemberPod[]): (readonly [string, num
     });
 }
 
-/** The OOM kills of the whole machine since its start. The operator can delete a killed Pod before anybody has seen its status. */
+/**
+ * The OOM kills of the whole machine since its start. The operator can delete a killed Pod before anybody has seen its
+ * status.
+ */
 export const countOOMKills = (): number => Number(/^oom_kill (\d+)/m.exec(readFileSync('/proc/vmstat', 'utf8'))?.[1]);
 
 /** Reads a file in /proc/PID. Empty for a process that has ended. */

@@ -19,7 +19,10 @@ import { tlsSecret } from './tls.ts';
 /** The name of the EtcdCluster that the benchmark migrates from. */
 export const sourceName = 'source';
 
-/** The benchmark step `migrate`: measures how a standby copies the source cluster and takes over, while a client writes to the source's Service. */
+/**
+ * The benchmark step `migrate`: measures how a standby copies the source cluster and takes over, while a client writes
+ * to the source's Service.
+ */
 export async function migrate(run: LifecycleRun): Promise<void> {
   const { api, namespace, monitor } = run;
   const source = { namespace, name: sourceName };

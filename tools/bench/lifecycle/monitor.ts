@@ -1,4 +1,5 @@
-// Observes the namespace of the benchmark: prints new status messages, measures each step, and ends a wait that makes no progress.
+// Observes the namespace of the benchmark: prints new status messages, measures each step, and ends a wait that makes
+// no progress.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../src/errors.ts';
 import type { Span } from '../../../test/support/e2e/client-impact.ts';
@@ -15,7 +16,10 @@ const pollIntervalMs = 1_000;
 /** How often the memory of the processes in Pods is sampled. */
 const memoryIntervalMs = 500;
 
-/** Observes the namespace of the benchmark `lifecycle`: prints new status messages, measures each step's time and memory, and fails a stalled wait. */
+/**
+ * Observes the namespace of the benchmark `lifecycle`: prints new status messages, measures each step's time and
+ * memory, and fails a stalled wait.
+ */
 export class Monitor implements AsyncDisposable {
   /** For each new leader in a status: the seconds before, in which the change has happened. */
   readonly leaderChanges: Span[] = [];
@@ -142,7 +146,9 @@ function messageOf(name: string, { message, progress, progressPercent }: Progres
   return message === undefined ? [] : [`${name}: ${message}${amount}${percent}`];
 }
 
-/** Returns a line for each container of a Pod that has restarted or failed. An upgrade restarts those of the members. */
+/**
+ * Returns a line for each container of a Pod that has restarted or failed. An upgrade restarts those of the members.
+ */
 function describeExits({ metadata, status }: MemberPod): string[] {
   return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].flatMap((container) => {
     const isRestarted = container.restartCount > 0;

@@ -1,4 +1,5 @@
-// The step `restore`: continuous backup begins, one revision deletes a third of the keys, and a restore in place undoes that.
+// The step `restore`: continuous backup begins, one revision deletes a third of the keys, and a restore in place undoes
+// that.
 import type { HistoryStateLine } from '../../../src/agent/protocol/record-task.ts';
 import { errorMessage } from '../../../src/errors.ts';
 import { getCluster } from '../../../test/support/e2e/etcdcluster.ts';
@@ -17,7 +18,10 @@ import {
   type LifecycleRun,
 } from './cluster.ts';
 
-/** The benchmark step `restore`: starts continuous backup, deletes a third of the keys, and measures the in-place restore that undoes that. */
+/**
+ * The benchmark step `restore`: starts continuous backup, deletes a third of the keys, and measures the in-place
+ * restore that undoes that.
+ */
 export async function restore(run: LifecycleRun): Promise<void> {
   await measureUnderWriter(run, 'record', async () => {
     await changeSpec(run, { backup: { destination, history: {} } });
@@ -62,7 +66,10 @@ async function deleteThird(run: LifecycleRun): Promise<number> {
   return absent;
 }
 
-/** Waits until the continuous backup can restore this revision. Reads the recorder's log, which reports every 5 s: the status follows only once a minute. */
+/**
+ * Waits until the continuous backup can restore this revision. Reads the recorder's log, which reports every 5 s: the
+ * status follows only once a minute.
+ */
 export function untilRestorable({ api, namespace, monitor }: LifecycleRun, revision: number): Promise<void> {
   const log = `/api/v1/namespaces/${namespace}/pods/${clusterName}-recorder/log?tailLines=1`;
   return monitor.until(`a backup of revision ${revision}`, async () => {

@@ -1,14 +1,20 @@
-// One certificate for the clients and members of the benchmark `lifecycle`: a standby takes over only with the CA and the names of its source.
+// One certificate for the clients and members of the benchmark `lifecycle`: a standby takes over only with the CA and
+// the names of its source.
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 import { createSecret } from '../../../test/support/e2e/s3.ts';
 import { domain } from '../../cluster/layout.ts';
 import { mountSecret } from '../agent.ts';
 import type { LocalTrial } from '../trial.ts';
 
-/** The name of the Secret with the benchmark's certificate, and of a folder of the local cluster with the same files. */
+/**
+ * The name of the Secret with the benchmark's certificate, and of a folder of the local cluster with the same files.
+ */
 export const tlsSecret = 'lifecycle-tls';
 
-/** The `spec.tls` of the benchmark's clusters: TLS for clients and peers, with the server certificate and the CA from one shared Secret. */
+/**
+ * The `spec.tls` of the benchmark's clusters: TLS for clients and peers, with the server certificate and the CA from
+ * one shared Secret.
+ */
 export const tlsSpec = {
   client: { mode: 'Require', issuer: { type: 'Secret', secretName: tlsSecret }, trustedCAs: [{ name: tlsSecret }] },
   peer: { mode: 'Require' },
@@ -16,7 +22,10 @@ export const tlsSpec = {
 
 const dayMs = 24 * 3_600_000;
 
-/** Issues a CA and one certificate for the benchmark's clients and all these clusters, and stores them in a Secret and a folder. */
+/**
+ * Issues a CA and one certificate for the benchmark's clients and all these clusters, and stores them in a Secret and a
+ * folder.
+ */
 export async function createCertificate(run: LocalTrial, clusters: readonly string[]): Promise<void> {
   const lifetime = { startsAt: Date.now() - dayMs, endsAt: Date.now() + 365 * dayMs };
   const names = clusters

@@ -14,10 +14,15 @@ export const transientCodes: readonly EtcdCode[] = ['DeadlineExceeded', 'NoLeade
 /** The backoff between retries of a failed call to the watched etcd member. */
 const retryBackOff = { firstMs: 100, maxMs: 2_000 };
 
-/** How much later than another etcd member the watched one can answer before a failover. All members apply a mass delete at about the same time. */
+/**
+ * How much later than another etcd member the watched one can answer before a failover. All members apply a mass delete
+ * at about the same time.
+ */
 const failoverGraceMs = 1_000;
 
-/** The settings for retrying calls to a watched etcd member: its connection, and when to fail over to another member. */
+/**
+ * The settings for retrying calls to a watched etcd member: its connection, and when to fail over to another member.
+ */
 export interface RetrierOptions {
   readonly connection: MemberConnection;
   readonly source: Pick<SourceCluster, 'connect'>;
@@ -85,7 +90,10 @@ export class CallRetrier {
   }
 }
 
-/** Whether an etcd member answers both a linearizable read and a lease TTL lookup in time. The two reach the leader by different paths. */
+/**
+ * Whether an etcd member answers both a linearizable read and a lease TTL lookup in time. The two reach the leader by
+ * different paths.
+ */
 const servesReads = (connection: MemberConnection, timeoutMs = memberCallTimeoutMs): Promise<boolean> =>
   Promise.all([
     connection.call(timeoutMs).linearizableRead(),

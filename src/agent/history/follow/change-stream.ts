@@ -1,6 +1,6 @@
-// Streams the changes of an etcd cluster from 3.4 on through its client port, and gives a listener each entry once. After an error it resumes at another
-// member. Where the source cannot continue, or the backlog is too large, it says so, and begins again at the newest
-// revision.
+// Streams the changes of an etcd cluster from 3.4 on through its client port, and gives a listener each entry once.
+// After an error it resumes at another member. Where the source cannot continue, or the backlog is too large, it says
+// so, and begins again at the newest revision.
 import { toHex } from '../../../etcd/endpoint.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { exponentialDelayMs } from '../../../values/backoff.ts';
@@ -42,11 +42,14 @@ export interface ChangeStreamOptions {
 }
 
 /**
- * The backoff before a change stream reconnects. This and the next two double with each watch that ends before it has caught up: for a new one, etcd reads the
- * whole backlog again and blocks writes meanwhile.
+ * The backoff before a change stream reconnects. This and the next two double with each watch that ends before it has
+ * caught up: for a new one, etcd reads the whole backlog again and blocks writes meanwhile.
  */
 const reconnectBackOff = { firstMs: 250, maxMs: 60_000 };
-/** How long calls to the watched member can fail before a change stream tries another. Doubles with each watch that ends before it catches up. */
+/**
+ * How long calls to the watched member can fail before a change stream tries another. Doubles with each watch that ends
+ * before it catches up.
+ */
 const failoverBackOff = { firstMs: 2_500, maxMs: 600_000 };
 /** How long a watch that owes a revision can be silent. Doubles with each watch that ends before it catches up. */
 const silenceBackOff = { firstMs: 30_000, maxMs: 600_000 };

@@ -5,15 +5,18 @@ import type { WatchTail } from './tail.ts';
 /** How many polls of etcd's leases pass between two entries of the continuous backup that list all leases. */
 const pollsPerLeaseList = 60;
 
-/** The most lease TTLs to look up in one poll. Limits the load on etcd when a new stream finds many leases: the base snapshot has nearly all. */
+/**
+ * The most lease TTLs to look up in one poll. Limits the load on etcd when a new stream finds many leases: the base
+ * snapshot has nearly all.
+ */
 const maxLookupsPerPoll = 1_000;
 
 /** The initial record of a lease that a poll has listed, and whose TTL and grant are not recorded yet. */
 const listedLease: KnownLease = { lastPutRevision: 0n };
 
 /**
- * Polls etcd's leases, and emits the grants and revocations that no transaction shows. The table changes only after an entry is out: the next connection goes
- * on with it.
+ * Polls etcd's leases, and emits the grants and revocations that no transaction shows. The table changes only after an
+ * entry is out: the next connection goes on with it.
  */
 export class LeasePoller {
   readonly #tail: WatchTail;
@@ -38,7 +41,8 @@ export class LeasePoller {
     const absent = [...table.keys()].filter((lease) => !listed.has(lease));
     const isRestated = this.#polls % pollsPerLeaseList === 0;
     if (found.length > 0 || absent.length > 0 || isRestated) {
-      // Then the keys of a lease that has ended are deleted, and revoking it makes no revision. Unless a client has granted the same ID again.
+      // Then the keys of a lease that has ended are deleted, and revoking it makes no revision. Unless a client has
+      // granted the same ID again.
       await tail.waitUntilCaughtUp();
       const ended = absent.filter((lease) => (table.get(lease) ?? listedLease).lastPutRevision <= since);
       tail.emitMetadata(ended.map((lease) => ({ kind: 'Revoke', lease })));

@@ -3,16 +3,25 @@ import type { EtcdError } from '../../../errors.ts';
 import type { HistoryEntry } from '../entry.ts';
 import type { InterruptionCause } from '../../protocol/record-task.ts';
 
-/** A position in the stream of an etcd's writes: enough to resume, and to notice that the source now has other data at that revision. */
+/**
+ * A position in the stream of an etcd's writes: enough to resume, and to notice that the source now has other data at
+ * that revision.
+ */
 export interface StreamPosition {
   readonly revision: bigint;
   /** Of the transaction with this revision. Computed on demand, because only one of many is stored. */
   readonly digest: () => string;
-  /** No later entry has an earlier time, unless the clock goes back by more than `maxClockStepMs`. Milliseconds since the epoch. */
+  /**
+   * No later entry has an earlier time, unless the clock goes back by more than `maxClockStepMs`. Milliseconds since
+   * the epoch.
+   */
   readonly time: number;
 }
 
-/** The largest backward step of the clock for which recorded times stand still until it has caught up. After a larger step, they follow the clock. */
+/**
+ * The largest backward step of the clock for which recorded times stand still until it has caught up. After a larger
+ * step, they follow the clock.
+ */
 export const maxClockStepMs = 5_000;
 
 /** Waits for so many milliseconds, with a timer or by blocking the process. */
@@ -20,7 +29,10 @@ export type PauseFunction = (milliseconds: number) => Promise<void> | void;
 
 /** The callbacks that receive the entries, progress and errors of a stream of etcd changes. */
 export interface ChangeListener {
-  /** The stream starts anew, and continues nothing. The source had this revision at this time. `member`: its ID in hexadecimal. */
+  /**
+   * The stream starts anew, and continues nothing. The source had this revision at this time. `member`: its ID in
+   * hexadecimal.
+   */
   onBegin(cause: InterruptionCause, position: StreamPosition, member: string): void;
   /** Delivers the next entries. `position`: after them. */
   onEntries(entries: readonly HistoryEntry[], position: StreamPosition, member: string): void;

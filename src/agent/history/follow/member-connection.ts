@@ -82,8 +82,8 @@ export class MemberConnection implements Disposable {
   }
 
   /**
-   * Looks up the granted TTLs of leases, all at once, and passes on each one as it arrives, in seconds. Zero: the lease has ended. `deadline` is a time in
-   * milliseconds.
+   * Looks up the granted TTLs of leases, all at once, and passes on each one as it arrives, in seconds. Zero: the lease
+   * has ended. `deadline` is a time in milliseconds.
    */
   async readGrantedTTLs(
     leases: readonly bigint[],
@@ -133,16 +133,17 @@ export class MemberConnection implements Disposable {
   }
 
   /**
-   * Yields all transactions from this revision on, and none when only a part of one has arrived. Call it right after a linearizable read, which
-   * logs in. Without `pause`, it never waits for a larger batch.
+   * Yields all transactions from this revision on, and none when only a part of one has arrived. Call it right after a
+   * linearizable read, which logs in. Without `pause`, it never waits for a larger batch.
    *
-   * Etcd splits a response into fragments in quadratic time: minutes for a mass delete. So only a response that is too large for gRPC, above 2 GiB,
-   * is asked for in fragments.
+   * Etcd splits a response into fragments in quadratic time: minutes for a mass delete. So only a response that is too
+   * large for gRPC, above 2 GiB, is asked for in fragments.
    */
   async *watch(startRevision: bigint, pause?: PauseFunction): AsyncGenerator<Transaction[], never> {
     let last: bigint | undefined;
     for (let fragment = false; ; fragment = !fragment) {
-      // A watch that begins at the revision of a compaction can lack its deletes. So the last known revision is read again.
+      // A watch that begins at the revision of a compaction can lack its deletes. So the last known revision is read
+      // again.
       const known = last;
       try {
         for await (const batch of this.#watchOnce(known ?? startRevision, fragment, pause)) {
@@ -196,8 +197,8 @@ export class MemberConnection implements Disposable {
   };
 
   /**
-   * Pauses the watch, with a timer if other calls are active: their round trips must not each wait for a blocking pause. TTL lookups can wait until
-   * they fill a round, and their answers then arrive in one read.
+   * Pauses the watch, with a timer if other calls are active: their round trips must not each wait for a blocking
+   * pause. TTL lookups can wait until they fill a round, and their answers then arrive in one read.
    */
   async #pause(milliseconds: number, pause: PauseFunction): Promise<void> {
     const isQuiet = !this.#activity.hasCalled && this.#activity.ttlLookups < ttlLookupsPerRound;

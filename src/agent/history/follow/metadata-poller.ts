@@ -12,8 +12,8 @@ import type { WatchTail } from './tail.ts';
 import { isTooLargeToHash } from '../../../etcd/read-allowance.ts';
 
 /**
- * How often users and roles are polled from an etcd without the AuthStatus call, where no auth revision shows a change. Each poll costs a raft log entry for
- * each user and role.
+ * How often users and roles are polled from an etcd without the AuthStatus call, where no auth revision shows a change.
+ * Each poll costs a raft log entry for each user and role.
  */
 const authPollWithoutStatusMs = 10_000;
 
@@ -60,7 +60,10 @@ export class MetadataPoller {
     this.#tail.emitMetadata([{ kind: 'Compaction', limit }]);
   }
 
-  /** Emits a change of users and roles. Each request about them is an entry in the raft log, so an idle cluster gets none. `isLast`: the stream stops next. */
+  /**
+   * Emits a change of users and roles. Each request about them is an entry in the raft log, so an idle cluster gets
+   * none. `isLast`: the stream stops next.
+   */
   async pollAuth(isLast: boolean): Promise<void> {
     const { raftIndex } = await this.#connection.call().status();
     if (raftIndex <= this.#authIndex) return;
@@ -86,7 +89,10 @@ export class MetadataPoller {
     return status && `${status.enabled} ${status.authRevision}`;
   }
 
-  /** Reads users and roles, twice if they have changed: no call reads them atomically. Undefined: somebody is changing them. */
+  /**
+   * Reads users and roles, twice if they have changed: no call reads them atomically. Undefined: somebody is changing
+   * them.
+   */
   async #readStableAuth(): Promise<readonly AuthEntry[] | undefined> {
     const read = async () => {
       const call = this.#connection.call(authReadTimeoutMs);

@@ -115,6 +115,9 @@ export class SourceCluster {
 /** The client URL of a voting member. */
 const urlOf = ({ url }: Voter): string => url;
 
-/** Whether an error of the watched etcd cluster is permanent: somebody has to correct a certificate, a user or an address. */
+/**
+ * Whether an error of the watched etcd cluster is permanent: somebody has to correct a certificate, a user or an
+ * address.
+ */
 export const isSourceRefusal = ({ code }: EtcdError): boolean =>
   ['ConnectionEnded', 'WrongMember', 'UserRequired', 'Refused'].includes(code);

@@ -1,4 +1,5 @@
-// Follows the writes of one member by a watch, until its connection ends. The watch begins with the last transaction that is known.
+// Follows the writes of one member by a watch, until its connection ends. The watch begins with the last transaction
+// that is known.
 // Danger avoided: volumes go back in time, the cluster counts the same revisions again, and two histories become one.
 import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdError } from '../../../errors.ts';
@@ -19,7 +20,10 @@ import {
   type Transaction,
 } from './transactions.ts';
 
-/** The most memory for transactions that a watch has read ahead of its listener. Etcd cancels a watch that is behind at a compaction. */
+/**
+ * The most memory for transactions that a watch has read ahead of its listener. Etcd cancels a watch that is behind at
+ * a compaction.
+ */
 const maxQueuedBytes = 4 * 2 ** 20;
 
 /** Silence is counted in checks, not in time: a process that was frozen has not read its socket yet. */
@@ -28,7 +32,9 @@ const maxSilentChecks = 10;
 /** The estimated bytes of memory that a watched etcd transaction takes, with its objects. */
 const memoryBytesOf = ({ request, puts }: Transaction): number => 300 + 100 * puts.length + request.length;
 
-/** The settings for following an etcd watch: its connection, the known leases, and the listener that gets the changes. */
+/**
+ * The settings for following an etcd watch: its connection, the known leases, and the listener that gets the changes.
+ */
 export interface TailOptions {
   readonly connection: MemberConnection;
   readonly listener: ChangeListener;
@@ -41,7 +47,10 @@ export interface TailOptions {
   readonly ended: AbortSignal;
 }
 
-/** Turns the etcd watch on one connection into continuous backup entries, after verifying that it continues the known position. */
+/**
+ * Turns the etcd watch on one connection into continuous backup entries, after verifying that it continues the known
+ * position.
+ */
 export class WatchTail {
   readonly connection: MemberConnection;
   position: StreamPosition;
@@ -85,12 +94,17 @@ export class WatchTail {
     return this.#waitUntil(() => this.#isContinuityVerified && this.position.revision >= revision);
   }
 
-  /** Makes a linearizable read, and resolves when the listener has received all writes that were acknowledged before. */
+  /**
+   * Makes a linearizable read, and resolves when the listener has received all writes that were acknowledged before.
+   */
   async waitUntilCaughtUp(): Promise<void> {
     await this.waitForRevision(await this.connection.call().linearizableRead());
   }
 
-  /** Delivers entries that make no revision. Call `waitUntilCaughtUp` first: a restore skips an entry with a lower revision than its snapshot. */
+  /**
+   * Delivers entries that make no revision. Call `waitUntilCaughtUp` first: a restore skips an entry with a lower
+   * revision than its snapshot.
+   */
   emitMetadata(contents: readonly HistoryEntryContent[]): void {
     const { revision } = this.position;
     const time = this.#nextTime();
@@ -126,7 +140,10 @@ export class WatchTail {
     }
   }
 
-  /** Moves the transactions into the queue. The watch keeps `batch` until its next read, which would keep a large one in memory. */
+  /**
+   * Moves the transactions into the queue. The watch keeps `batch` until its next read, which would keep a large one in
+   * memory.
+   */
   #enqueue(batch: Transaction[]): void {
     this.#silentChecks = 0;
     for (const transaction of batch.splice(0)) {
@@ -204,7 +221,8 @@ export class WatchTail {
     const time = this.#nextTime();
     const entries: HistoryEntry[] = [];
     for (const { revision, request, leases } of transactions) {
-      // Each transaction brings its leases: a client can grant the same ID again, and a snapshot from in between lacks it.
+      // Each transaction brings its leases: a client can grant the same ID again, and a snapshot from in between lacks
+      // it.
       for (const lease of leases) {
         const ttl = ttls.get(lease) ?? fallbackTTLSeconds;
         this.#options.leases.set(lease, { ttl, lastPutRevision: revision });
@@ -215,7 +233,10 @@ export class WatchTail {
     this.#deliver(entries, { revision: last.revision, digest: lazyDigest(last, this.#options.salt), time });
   }
 
-  /** The time of the next entries. Throws after the end: the answer to a call can come when another connection goes on from this position. */
+  /**
+   * The time of the next entries. Throws after the end: the answer to a call can come when another connection goes on
+   * from this position.
+   */
   #nextTime(): number {
     this.#options.ended.throwIfAborted();
     const now = Date.now();

@@ -1,4 +1,5 @@
-// The transactions of a watch, and their digests. All events with one revision are one transaction, in the order of its operations.
+// The transactions of a watch, and their digests. All events with one revision are one transaction, in the order of its
+// operations.
 import { createHmac } from 'node:crypto';
 import { ByteWriter, bytesTag, fieldSize, totalBytes, varintTag } from '../../../etcd/byte-writer.ts';
 import { Event_EventType as EventType } from '../../../etcd/gen/stream_pb.ts';
@@ -16,18 +17,25 @@ export interface Transaction {
   readonly puts: readonly PutVersion[];
 }
 
-/** The create revision and version of a key, which the watch event of a put has and its request lacks. The transaction digest covers them. */
+/**
+ * The create revision and version of a key, which the watch event of a put has and its request lacks. The transaction
+ * digest covers them.
+ */
 export type PutVersion = Pick<KeyValueView, 'createRevision' | 'version'>;
 
 /** The half of a transaction digest that stands for no events. */
 const emptyHalfDigest = '0'.repeat(8);
 
-/** The all-zero placeholder for a transaction digest, where a change stream knows no transaction at its revision, as at the start of a backup. */
+/**
+ * The all-zero placeholder for a transaction digest, where a change stream knows no transaction at its revision, as at
+ * the start of a backup.
+ */
 export const noDigest = `${emptyHalfDigest}${emptyHalfDigest}`;
 
 /**
- * A salted hash that tells an etcd transaction from another one with the same revision. The first half covers the values that the transaction has left, because
- * a compaction at its revision can drop the other events. The second half covers all events. Without `salt`, it confirms no guess of a value.
+ * A salted hash that tells an etcd transaction from another one with the same revision. The first half covers the
+ * values that the transaction has left, because a compaction at its revision can drop the other events. The second half
+ * covers all events. Without `salt`, it confirms no guess of a value.
  */
 export function transactionDigest(transaction: Transaction, salt: string): string {
   const half = (events: Iterable<WatchEvent>): string => {
@@ -43,7 +51,10 @@ export function transactionDigest(transaction: Transaction, salt: string): strin
   return `${left.length === 0 ? emptyHalfDigest : half(left)}${all}`;
 }
 
-/** Returns a function that computes a transaction's digest at its first call, and then releases the transaction. A large one is released at once. */
+/**
+ * Returns a function that computes a transaction's digest at its first call, and then releases the transaction. A large
+ * one is released at once.
+ */
 export function lazyDigest(transaction: Transaction, salt: string): () => string {
   let state = transaction.request.length < largeBufferBytes ? transaction : transactionDigest(transaction, salt);
   return () => (state = typeof state === 'string' ? state : transactionDigest(state, salt));

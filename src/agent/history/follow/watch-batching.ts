@@ -1,15 +1,18 @@
-// Decides when a watch pauses, so that its responses come in batches. A process that wakes up for each write needs a third more CPU than one that reads several
-// in a row. A watch with a backlog never pauses.
+// Decides when a watch pauses, so that its responses come in batches. A process that wakes up for each write needs a
+// third more CPU than one that reads several in a row. A watch with a backlog never pauses.
 
-/** How long an etcd watch pauses after a read, so that responses come in batches. A transaction gets its timestamp at most so much later. */
+/**
+ * How long an etcd watch pauses after a read, so that responses come in batches. A transaction gets its timestamp at
+ * most so much later.
+ */
 const batchPauseMs = 40;
 
 /** The time constant of the decaying sum of bytes that an etcd watch has received, which estimates its throughput. */
 const decayMs = 100;
 
 /**
- * The decaying sum of a watch's received bytes, about 1 MB a second, above which the member possibly has a backlog. A socket buffer of 64 KiB that fills in
- * each pause exceeds it.
+ * The decaying sum of a watch's received bytes, about 1 MB a second, above which the member possibly has a backlog. A
+ * socket buffer of 64 KiB that fills in each pause exceeds it.
  */
 const backlogThresholdBytes = 2 ** 17;
 

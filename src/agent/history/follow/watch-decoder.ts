@@ -1,5 +1,5 @@
-// Converts the bytes of a watch stream to transactions as they arrive. It holds one transaction, however large a response is.
-// The field numbers are those of src/etcd/proto/stream.proto.
+// Converts the bytes of a watch stream to transactions as they arrive. It holds one transaction, however large a
+// response is. The field numbers are those of src/etcd/proto/stream.proto.
 import type { BinaryReader } from '@bufbuild/protobuf/wire';
 import { EtcdError } from '../../../errors.ts';
 import { ByteWriter, bytesTag, varintTag } from '../../../etcd/byte-writer.ts';
@@ -36,7 +36,10 @@ export class WatchDecoder {
   #isInFragments = false;
   readonly #verifyHeader: (header: HeaderView) => void;
   readonly #request = new ByteWriter();
-  /** Begins with the bytes that are not decoded yet. Reused, because each allocation of megabytes brings a full garbage collection nearer. */
+  /**
+   * Begins with the bytes that are not decoded yet. Reused, because each allocation of megabytes brings a full garbage
+   * collection nearer.
+   */
   #buffer = Buffer.alloc(0);
   #bufferedBytes = 0;
   /** How many bytes the next step needs. */

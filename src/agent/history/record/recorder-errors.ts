@@ -47,7 +47,10 @@ export class RecorderErrors {
     return Promise.withResolvers<T>().promise;
   }
 
-  /** The error to report. One of the change stream counts only after `passingMs`: an election or the restart of a member is no problem. */
+  /**
+   * The error to report. One of the change stream counts only after `passingMs`: an election or the restart of a member
+   * is no problem.
+   */
   mostSevere(passingMs: number): HistoryState['trouble'] {
     const [problem] = activities.flatMap((work) => {
       const { error, since = Infinity } = this.#current.get(work) ?? {};

@@ -1,5 +1,6 @@
-// The task `Record`: continuous backup. A `ChangeStream` delivers the entries of the cluster, a `SegmentBatcher` makes segments of them, and an `UploadQueue`
-// stores those. Beside that, a `RetentionManager` lists and deletes. The store is the only state: a new recorder resumes after the last segment.
+// The task `Record`: continuous backup. A `ChangeStream` delivers the entries of the cluster, a `SegmentBatcher` makes
+// segments of them, and an `UploadQueue` stores those. Beside that, a `RetentionManager` lists and deletes. The store
+// is the only state: a new recorder resumes after the last segment.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClientIdentity } from '../../../etcd/credentials.ts';
 import { fromHex } from '../../../etcd/endpoint.ts';
@@ -43,10 +44,16 @@ export const defaultRecorderIntervals: RecorderIntervals = {
   againMs: 2_000,
 };
 
-/** The default memory limit for backup segments that await upload: hours of 200 writes a second, if they are as alike as those of Kubernetes. */
+/**
+ * The default memory limit for backup segments that await upload: hours of 200 writes a second, if they are as alike as
+ * those of Kubernetes.
+ */
 export const defaultUploadQueueBytes = 16 * 2 ** 20;
 
-/** How long the recorder's last poll of etcd can take at shutdown. A member that hangs must not keep the store from getting what the recorder has. */
+/**
+ * How long the recorder's last poll of etcd can take at shutdown. A member that hangs must not keep the store from
+ * getting what the recorder has.
+ */
 const finalPollTimeoutMs = 2_000;
 
 /** The dependencies and tuning of the continuous backup agent. */
@@ -126,8 +133,8 @@ export class Recorder {
   }
 
   /**
-   * Flushes only while no upload waits. So a store that needs longer than the interval gets larger segments: with more of them, the recorder would never catch
-   * up.
+   * Flushes only while no upload waits. So a store that needs longer than the interval gets larger segments: with more
+   * of them, the recorder would never catch up.
    */
   #flushIfQueueEmpty(): void {
     this.#isFlushDue = !this.#uploads.isEmpty;
@@ -248,7 +255,10 @@ export class Recorder {
     });
   }
 
-  /** The time after which a new base must begin. The snapshots so far are gone, or of no use. So the operator must not wait for this recorder to find one. */
+  /**
+   * The time after which a new base must begin. The snapshots so far are gone, or of no use. So the operator must not
+   * wait for this recorder to find one.
+   */
   #needsBaseSince(earliest: string | undefined): string | undefined {
     const now = Date.now();
     this.#baseMissingSince = earliest === undefined ? undefined : Math.min(this.#baseMissingSince ?? now, now);

@@ -1,4 +1,5 @@
-// A store for a process that runs for months. After a failure it reads the Secrets again, so new credentials need no new Pod.
+// A store for a process that runs for months. After a failure it reads the Secrets again, so new credentials need no
+// new Pod.
 import { StoreError } from '../../../errors.ts';
 import type { Store } from '../../../stores/store.ts';
 

@@ -1,19 +1,20 @@
 // Finds the segment that a new recorder continues.
-// Danger avoided: it continues what a stale recorder has written last. Then it finds that etcd has compacted the writes since, or misses that
-// volumes went back in time.
+// Danger avoided: it continues what a stale recorder has written last. Then it finds that etcd has compacted the writes
+// since, or misses that volumes went back in time.
 import type { HourPartition } from '../names.ts';
 import type { SegmentRun } from '../runs.ts';
 import type { HistoryCatalog } from '../catalog.ts';
 import { continuousRangesOf } from '../continuous-ranges.ts';
 
 /**
- * How many past hours of backup segments are searched for the point to resume at. Two, because the clock of a stale recorder can be in the next hour already.
+ * How many past hours of backup segments are searched for the point to resume at. Two, because the clock of a stale
+ * recorder can be in the next hour already.
  */
 const pastHoursToList = 2;
 
 /**
- * Finds the run of backup segments that a starting recorder continues, in the `hours` of one cluster ID. Lists only the last hours with segments, and later
- * ones that a wrong clock has named.
+ * Finds the run of backup segments that a starting recorder continues, in the `hours` of one cluster ID. Lists only the
+ * last hours with segments, and later ones that a wrong clock has named.
  */
 export async function findResumePoint(
   catalog: HistoryCatalog,

@@ -1,5 +1,7 @@
-// Tracks what the store has of the history, and deletes what is older than `keep`. Others can delete, too, so it lists again now and then.
-// Danger avoided: the recorder deletes the history of another cluster with the same name, or what a running restore still reads.
+// Tracks what the store has of the history, and deletes what is older than `keep`. Others can delete, too, so it lists
+// again now and then.
+// Danger avoided: the recorder deletes the history of another cluster with the same name, or what a running restore
+// still reads.
 import { deepEqual } from '../../../values/deep-equal.ts';
 import { AgentError } from '../../failure.ts';
 import type { KeyChange } from '../../protocol/key-sets.ts';
@@ -23,12 +25,15 @@ const maxSnapshotIDs = 1_000;
 const deleteConcurrency = 8;
 
 /**
- * How long an expired hour of backup segments stays in the store after it has left the range in the status. A restore can run in another Kubernetes cluster,
- * with credentials that only read, so it cannot tell the recorder what it needs.
+ * How long an expired hour of backup segments stays in the store after it has left the range in the status. A restore
+ * can run in another Kubernetes cluster, with credentials that only read, so it cannot tell the recorder what it needs.
  */
 export const deletionGraceMs = 3_600_000;
 
-/** Tracks which segments and snapshots of a continuous backup are in the object store, and deletes the hourly folders past their retention. */
+/**
+ * Tracks which segments and snapshots of a continuous backup are in the object store, and deletes the hourly folders
+ * past their retention.
+ */
 export class RetentionManager {
   /** The version of the member that the recorder follows. */
   etcdVersion: string | undefined;
@@ -71,7 +76,10 @@ export class RetentionManager {
     return this.#hours.length;
   }
 
-  /** The keys and etcd version that a restore would have. Until a member has answered, the version is that of the newest snapshot. */
+  /**
+   * The keys and etcd version that a restore would have. Until a member has answered, the version is that of the newest
+   * snapshot.
+   */
   get abilities(): RestoreCapabilities {
     const newest = this.#listing?.snapshots.find(({ manifest }) => manifest.cluster.id === this.#task.cluster.id);
     return {
@@ -80,7 +88,10 @@ export class RetentionManager {
     };
   }
 
-  /** Marks divergent members, and resolves to the run that this recorder continues. Usually needs three lists, however long the history is. */
+  /**
+   * Marks divergent members, and resolves to the run that this recorder continues. Usually needs three lists, however
+   * long the history is.
+   */
   async start(): Promise<SegmentRun | undefined> {
     const { hours, voids } = await this.#listOwnIndex();
     const own = hours.filter(({ part }) => part.clusterID === this.#task.cluster.id);
@@ -133,7 +144,10 @@ export class RetentionManager {
     return snapshots;
   }
 
-  /** Deletes one expired hour whose grace period is over, its oldest segments first: what a stop leaves is still a chain. */
+  /**
+   * Deletes one expired hour whose grace period is over, its oldest segments first: what a stop leaves is still a
+   * chain.
+   */
   async deleteExpired(): Promise<void> {
     this.#updateExpired();
     const [due] = [...this.#expired].find(([, since]) => this.#now() - since >= deletionGraceMs) ?? [];
@@ -184,7 +198,8 @@ export class RetentionManager {
   }
 
   /**
-   * Writes a marker if the keys have changed, and resolves to all changes. Only a recorder that starts overrules a later marker: a stale one has the old keys.
+   * Writes a marker if the keys have changed, and resolves to all changes. Only a recorder that starts overrules a
+   * later marker: a stale one has the old keys.
    */
   async #markKeys(marked: readonly KeyChange[]): Promise<readonly KeyChange[]> {
     const { cluster, recipients } = this.#task;
@@ -197,7 +212,10 @@ export class RetentionManager {
     return [...marked, change];
   }
 
-  /** Writes an invalidation marker for each new divergent member. Its time is after all segments so far, also if an earlier recorder's clock was ahead. */
+  /**
+   * Writes an invalidation marker for each new divergent member. Its time is after all segments so far, also if an
+   * earlier recorder's clock was ahead.
+   */
   async #markDivergent(invalidations: readonly Invalidation[], hours: readonly HourPartition[]): Promise<void> {
     const { cluster, divergent } = this.#task;
     const isMarked = ({ id, equalRevision }: RecordTask['divergent'][number]): boolean =>

@@ -7,8 +7,9 @@ import { spanContains, intersectSpans, unionOfSpans, widenSpan } from '../spans.
 import { filterBases, type BaseSnapshot, type ContinuousRange } from '../continuous-ranges.ts';
 
 /**
- * The hours of backup segments that retention can delete, in the order of writing, whatever their names say. None while no base snapshot exists: one possibly
- * comes back. `isUsable`: the bases that the status counts. Hours that other bases need stay too, because another etcd version or key can open those.
+ * The hours of backup segments that retention can delete, in the order of writing, whatever their names say. None while
+ * no base snapshot exists: one possibly comes back. `isUsable`: the bases that the status counts. Hours that other
+ * bases need stay too, because another etcd version or key can open those.
  */
 export function expiredHours(
   hours: readonly HourPartition[],
@@ -28,12 +29,16 @@ export function expiredHours(
     .sort((a, b) => a.part.begin - b.part.begin || numberOf(a) - numberOf(b));
 }
 
-/** The longest pause between two backup segments that retention counts as elapsed time. A longer one counts only once a snapshot confirms it. */
+/**
+ * The longest pause between two backup segments that retention counts as elapsed time. A longer one counts only once a
+ * snapshot confirms it.
+ */
 const maxPauseMs = 30 * 60_000;
 
 /**
- * The time from which backup retention measures ages: that of the newest segment, less the long pauses in recording since the newest snapshot began. Such a
- * pause can be a hibernation or a forward clock jump, and only a later snapshot, which has its time from the operator, confirms it.
+ * The time from which backup retention measures ages: that of the newest segment, less the long pauses in recording
+ * since the newest snapshot began. Such a pause can be a hibernation or a forward clock jump, and only a later
+ * snapshot, which has its time from the operator, confirms it.
  */
 function confirmedTime(ranges: readonly ContinuousRange[]): number {
   const until = ranges.at(-1)?.until ?? 0;
@@ -49,8 +54,8 @@ function confirmedTime(ranges: readonly ContinuousRange[]): number {
 }
 
 /**
- * Whether an hour of backup segments is older than the retention cutoff, `horizon`. An hour that a fast clock has named too late counts as older once a segment
- * written after the last clock correction is.
+ * Whether an hour of backup segments is older than the retention cutoff, `horizon`. An hour that a fast clock has named
+ * too late counts as older once a segment written after the last clock correction is.
  */
 function isBeforeHorizon(hour: HourPartition, ranges: readonly ContinuousRange[], horizon: number): boolean {
   if (hour.hour < hourAt(horizon)) return true;

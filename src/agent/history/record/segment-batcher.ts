@@ -4,10 +4,15 @@ import { entryMemoryBytes, type HistoryEntry } from '../entry.ts';
 import { maxClockStepMs, type StreamPosition } from '../follow/listener.ts';
 import type { TimeSpan } from '../names.ts';
 
-/** How long after its last linearizable read the backup recorder can receive a transaction before that counts as late, with an uncertain write time. */
+/**
+ * How long after its last linearizable read the backup recorder can receive a transaction before that counts as late,
+ * with an uncertain write time.
+ */
 export const lateTransactionThresholdMs = 5_000;
 
-/** How often a cluster without writes gets an empty backup segment, which says that the history is complete until then. */
+/**
+ * How often a cluster without writes gets an empty backup segment, which says that the history is complete until then.
+ */
 const idleSegmentIntervalMs = 60_000;
 
 /** About the most bytes of memory for the entries of one segment. One transaction can have more. */
@@ -32,7 +37,9 @@ export class SegmentBatcher {
   /** The clock went back, and no linearizable read has followed yet. */
   #isAfterClockStep = false;
 
-  /** `position.time`: what the generation is complete for. `latest`: its entries can have later times, up to this one. */
+  /**
+   * `position.time`: what the generation is complete for. `latest`: its entries can have later times, up to this one.
+   */
   constructor(position: StreamPosition, member: string, take: (batch: SegmentBatch) => void, latest = position.time) {
     this.#latest = latest;
     this.#position = position;
@@ -70,7 +77,10 @@ export class SegmentBatcher {
     if (this.#bytes >= maxBatchBytes) this.flush();
   }
 
-  /** Notes that all writes before `time` were received. `now`: a read takes a while, and the clock can have gone back meanwhile. */
+  /**
+   * Notes that all writes before `time` were received. `now`: a read takes a while, and the clock can have gone back
+   * meanwhile.
+   */
   markComplete(time: number, now = time): void {
     this.#observeClock(now);
     if (time > now) return;
@@ -78,7 +88,10 @@ export class SegmentBatcher {
     this.#completeTime = Math.max(this.#completeTime, time);
   }
 
-  /** Detects a backward clock step. Times then follow the new clock at once: waiting for the old time would leave all writes until then without a time. */
+  /**
+   * Detects a backward clock step. Times then follow the new clock at once: waiting for the old time would leave all
+   * writes until then without a time.
+   */
   #observeClock(now: number): void {
     if (this.#latest - now <= maxClockStepMs) {
       this.#latest = Math.max(this.#latest, now);
@@ -93,12 +106,18 @@ export class SegmentBatcher {
     this.flush();
   }
 
-  /** Asks for a segment that reaches this time, even an empty one: a snapshot is a base only when a segment has passed its end. */
+  /**
+   * Asks for a segment that reaches this time, even an empty one: a snapshot is a base only when a segment has passed
+   * its end.
+   */
   requestSegmentAfter(time: number): void {
     this.#wantedTime = Math.max(this.#wantedTime, time);
   }
 
-  /** Emits a segment if there are entries, a requested time is reached, or an idle minute has passed. Called once in each interval. */
+  /**
+   * Emits a segment if there are entries, a requested time is reached, or an idle minute has passed. Called once in
+   * each interval.
+   */
   flushIfDue(): void {
     const { time } = this.#lastFlush;
     const isWanted = time < this.#wantedTime && this.#wantedTime <= this.#completeTime;

@@ -24,14 +24,16 @@ import {
   type RestoreCapabilities,
 } from '../../protocol/usable-bases.ts';
 
-/** The part of the recorder's report that follows from a listing of the store: restorable range, gaps, size and bases. */
+/**
+ * The part of the recorder's report that follows from a listing of the store: restorable range, gaps, size and bases.
+ */
 type StoredHistoryState = Omit<HistoryState, 'time' | 'completeTime' | 'replacedBy' | 'trouble' | 'storedSnapshots'>;
 
 export const formatTimeWithMs = (time: number): string => new Date(time).toISOString();
 
 /**
- * The part of the recorder's report that follows from a listing. `clusterID`: of the cluster that runs. `expired`: folders of hours that are outside of the
- * reported range, but still need their base.
+ * The part of the recorder's report that follows from a listing. `clusterID`: of the cluster that runs. `expired`:
+ * folders of hours that are outside of the reported range, but still need their base.
  */
 export function storedHistoryStateOf(
   listing: HistoryListing,
@@ -79,8 +81,8 @@ const baseStartTime = ({ manifest }: BaseSnapshot): number => parseTimeMs(manife
 const formatSpan = ({ from, until }: TimeSpan) => ({ from: formatTimeWithMs(from), until: formatTimeWithMs(until) });
 
 /**
- * The time spans that are restorable both before and after retention deletes the expired hours of backup segments. Until then a restore sees those hours, and
- * they can make a time ambiguous. Without `kept`, no hour has expired.
+ * The time spans that are restorable both before and after retention deletes the expired hours of backup segments.
+ * Until then a restore sees those hours, and they can make a time ambiguous. Without `kept`, no hour has expired.
  */
 function windowsInBoth(
   kept: readonly ContinuousRange[] | undefined,
@@ -110,7 +112,10 @@ function newerVersionsOf(
   return found.length === 0 ? undefined : found.slice(-maxListedSpans);
 }
 
-/** The recorder's report on its newest continuous range: the last revision, and the newest base snapshot or the need for one. */
+/**
+ * The recorder's report on its newest continuous range: the last revision, and the newest base snapshot or the need for
+ * one.
+ */
 function newestRangeState({
   bases,
   runs,

@@ -1,6 +1,7 @@
-// The recorder of a cluster from which another one has taken over. Only it has the credentials and the volume of the store, so it leaves the
-// file about the takeover. Whenever it finds that file, it stops the writes of its cluster.
-// Danger avoided: the old cluster comes back, for example from a backup of its volumes, and accepts writes beside the new one.
+// The recorder of a cluster from which another one has taken over. Only it has the credentials and the volume of the
+// store, so it leaves the file about the takeover. Whenever it finds that file, it stops the writes of its cluster.
+// Danger avoided: the old cluster comes back, for example from a backup of its volumes, and accepts writes beside the
+// new one.
 import type { Successor } from '../../../crd/helpers/replacement.ts';
 import { keepFence } from '../fence.ts';
 import type { SourceCluster } from '../follow/source.ts';
@@ -9,7 +10,10 @@ import { readSuccessor, writeSuccessor } from '../replaced.ts';
 import type { HistoryCatalog } from '../catalog.ts';
 import type { RecorderErrors } from './recorder-errors.ts';
 
-/** Stops writes at the backed-up cluster while replaced.json in the backup store names another cluster that has taken over. Also writes and polls that file. */
+/**
+ * Stops writes at the backed-up cluster while replaced.json in the backup store names another cluster that has taken
+ * over. Also writes and polls that file.
+ */
 export class TakeoverGuard {
   /** The cluster that has taken over, as the store says. */
   successor: Successor | undefined;
@@ -50,7 +54,10 @@ export class TakeoverGuard {
     this.#toWrite = undefined;
   }
 
-  /** Fences the cluster if it has a successor. Each attempt reads the file again: a person can have deleted it while no member ran. */
+  /**
+   * Fences the cluster if it has a successor. Each attempt reads the file again: a person can have deleted it while no
+   * member ran.
+   */
   async #fence(source: SourceCluster): Promise<void> {
     if (this.successor !== undefined) await this.poll();
     if (this.successor === undefined) return;

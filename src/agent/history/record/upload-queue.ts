@@ -1,5 +1,5 @@
-// Brings segments into the store, in their order. While the store is away, they wait in memory, compressed. When that is full, the recorder
-// reads nothing more, and etcd keeps the rest.
+// Brings segments into the store, in their order. While the store is away, they wait in memory, compressed. When that
+// is full, the recorder reads nothing more, and etcd keeps the rest.
 import { EventEmitter, once } from 'node:events';
 import type { SegmentBatch, SegmentChain } from '../chain.ts';
 import type { SegmentRun } from '../runs.ts';
@@ -8,7 +8,9 @@ import type { RecorderErrors } from './recorder-errors.ts';
 /** The memory that a queued backup segment needs beside its bytes. */
 const segmentOverheadBytes = 1_000;
 
-/** Uploads backup segments in order, with retries. Buffers them in memory, and applies backpressure when that is full. */
+/**
+ * Uploads backup segments in order, with retries. Buffers them in memory, and applies backpressure when that is full.
+ */
 export class UploadQueue {
   readonly #errors: RecorderErrors;
   readonly #maxBytes: number;

@@ -6,7 +6,10 @@ import { reachableAnswerOf } from './members.ts';
 /** The fields of an observation that show etcd's alarms. */
 type AlarmInputs = Pick<Observed, 'members'>;
 
-/** The etcd alarms that the reachable members report, with duplicates. A member that is cut off from a working quorum can have stale ones. */
+/**
+ * The etcd alarms that the reachable members report, with duplicates. A member that is cut off from a working quorum
+ * can have stale ones.
+ */
 function alarmsOf(o: AlarmInputs): readonly AlarmFacts[] {
   const answers = o.members.flatMap((m) => reachableAnswerOf(m) ?? []);
   const hasQuorum = answers.some(({ linearizable }) => linearizable);

@@ -8,7 +8,10 @@ import { samplesToKeep } from './degraded/samples.ts';
 import { canVoteBeforeServing } from './announcement.ts';
 import { listedMemberID } from './timers.ts';
 
-/** The longest gap between two observations of a cluster over which its timers keep running. After a longer one, every timer restarts. */
+/**
+ * The longest gap between two observations of a cluster over which its timers keep running. After a longer one, every
+ * timer restarts.
+ */
 const maxObservationGapMs = 60_000;
 
 /** Timers restart if the clock goes back by this much. Time synchronization sets clocks back by less. */
@@ -38,7 +41,10 @@ export function toEarlierObservation(o: Observed): EarlierObservation {
   };
 }
 
-/** Sets `numbersAt`, the time of the last update of database sizes in the status, after a status write in which they were due. */
+/**
+ * Sets `numbersAt`, the time of the last update of database sizes in the status, after a status write in which they
+ * were due.
+ */
 export const withSizesWritten = (observation: EarlierObservation): EarlierObservation =>
   observation.now - observation.numbersAt >= sizeUpdateIntervalMs
     ? { ...observation, numbersAt: observation.now }

@@ -26,8 +26,8 @@ export function lacksAdvertisedNodePort(o: Observed): boolean {
 }
 
 /**
- * Whether the selector of the client Service is missing, or has a value that no member has. That lasts only while the operator cannot correct it, as during a
- * pause.
+ * Whether the selector of the client Service is missing, or has a value that no member has. That lasts only while the
+ * operator cannot correct it, as during a pause.
  */
 export function selectsOtherPods(o: Observed): boolean {
   const desired = { ...desiredClientService(clusterName(o), o.cluster.spec.service).spec?.selector };

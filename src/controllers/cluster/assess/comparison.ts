@@ -32,8 +32,8 @@ export function integrityDoubts(o: Observed): readonly string[] {
 }
 
 /**
- * Whether `status.integrity` has different hashes for the voters. Only another comparison ends this doubt. The EtcdOperation that asked for the last one
- * is complete as soon as the status has the hashes.
+ * Whether `status.integrity` has different hashes for the voters. Only another comparison ends this doubt. The
+ * EtcdOperation that asked for the last one is complete as soon as the status has the hashes.
  */
 function hasFoundDifference(o: Observed): boolean {
   const { members = [] } = o.cluster.status?.integrity ?? {};
@@ -107,21 +107,28 @@ export function groupsByData(o: Observed): readonly (readonly ObservedMember[])[
   return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 
-/** The voters whose hash a majority of all voters has: different hashes alone do not say which data is right. The only voter has nothing to compare. */
+/**
+ * The voters whose hash a majority of all voters has: different hashes alone do not say which data is right. The only
+ * voter has nothing to compare.
+ */
 export function votersWithRightData(o: Observed): readonly ObservedMember[] {
   const count = voterCount(o);
   return count === 1 ? healthyVoters(o) : (groupsByData(o).find((group) => group.length >= quorumSize(count)) ?? []);
 }
 
-// Which voters have other data than most voters. Different hashes say only that members differ: more than half of all voters decide.
+// Which voters have other data than most voters. Different hashes say only that members differ: more than half of all
+// voters decide.
 
 /**
- * How long a difference between the voters' hashes must last to count as corruption. While etcd compacts a database without any key, hashes differ for a
- * second. Damage stays.
+ * How long a difference between the voters' hashes must last to count as corruption. While etcd compacts a database
+ * without any key, hashes differ for a second. Damage stays.
  */
 const falseAlarmMs = 3_000;
 
-/** How long the voters' hashes must differ without a majority to count. A person must act then, so the operator waits longer for a false alarm to end. */
+/**
+ * How long the voters' hashes must differ without a majority to count. A person must act then, so the operator waits
+ * longer for a false alarm to end.
+ */
 const noMajorityGraceMs = 30_000;
 
 /** Whether the HashKV comparisons of the voters have had the same result for at least this long. */
@@ -130,7 +137,8 @@ const hasComparisonLasted = ({ comparison }: Observed, ms: number): boolean =>
 
 /**
  * Voters with other data than most voters. Empty while it is unknown whose data is right.
- * The check at boot compares a member with each other one. If all others have the same data, the stopped member is the wrong one.
+ * The check at boot compares a member with each other one. If all others have the same data, the stopped member is the
+ * wrong one.
  */
 export const outvotedVoters: (o: Observed) => readonly ObservedMember[] = memoizeByObject((o) => {
   const right = votersWithRightData(o);
@@ -152,7 +160,10 @@ export function haveAllSameData(o: Observed): boolean {
 export const hasNoDataMajority = (o: Observed): boolean =>
   votersWithRightData(o).length === 0 && groupsByData(o).length > 1 && hasComparisonLasted(o, noMajorityGraceMs);
 
-/** Whether the leader is not among the voters with the right data, or is unknown. The leader gives its data to each new member, right or wrong. */
+/**
+ * Whether the leader is not among the voters with the right data, or is unknown. The leader gives its data to each new
+ * member, right or wrong.
+ */
 export function isLeaderDataUnconfirmed(o: Observed): boolean {
   const leader = leaderOf(o);
   return leader === undefined || !votersWithRightData(o).includes(leader);

@@ -15,18 +15,21 @@ import type { Observed, Timer } from '../observed/observed.ts';
 import { reachableAnswerOf, healthyVoters, isHealthy, isVoter, leaderOf } from './members.ts';
 import { listedMemberID, misjudgedTimer, probesTimer, hasTimerLasted, unprovenTimer } from './timers.ts';
 
-/** How long etcd's count of peer probes must stand still to prove a connection. After a failed probe the next result comes within 5 s. */
+/**
+ * How long etcd's count of peer probes must stand still to prove a connection. After a failed probe the next result
+ * comes within 5 s.
+ */
 const probeStableMs = 10_000;
 
 /**
- * After so long without proof by etcd's peer probes, a reported connection between members counts as broken. While probes succeed, the number of results stands
- * still for at least 15 s in each half minute.
+ * After so long without proof by etcd's peer probes, a reported connection between members counts as broken. While
+ * probes succeed, the number of results stands still for at least 15 s in each half minute.
  */
 const unprovenMs = 45_000;
 
 /**
- * Whether the member has a connection to the peer: by its report, by a read through the leader, or by its probes. False also where it reports no
- * connections.
+ * Whether the member has a connection to the peer: by its report, by a read through the leader, or by its probes. False
+ * also where it reports no connections.
  */
 export const isConnected = (o: Observed, m: ObservedMember, peer: ObservedMember): boolean =>
   reachableAnswerOf(m)?.activePeers !== undefined &&
@@ -42,13 +45,19 @@ export function disconnectedWithout(o: Observed, without: ObservedMember): reado
   });
 }
 
-/** Whether the voter has just done a linearizable read through this leader, so that both directions of their connection work. */
+/**
+ * Whether the voter has just done a linearizable read through this leader, so that both directions of their connection
+ * work.
+ */
 function isLedBy(m: ObservedMember, leader: ObservedMember): boolean {
   const answer = reachableAnswerOf(m);
   return isVoter(m) && answer?.linearizable === true && answer.leader === listedMemberID(leader);
 }
 
-/** Whether the member has no connection to the peer, or only a reported connection whose probes fail. Undefined: the member reports no connections. */
+/**
+ * Whether the member has no connection to the peer, or only a reported connection whose probes fail. Undefined: the
+ * member reports no connections.
+ */
 export function isDisconnected(o: Observed, m: ObservedMember, peer: ObservedMember): boolean | undefined {
   if (reachableAnswerOf(m)?.activePeers === undefined) return undefined;
   if (isProvenByProbes(o, m, peer) && !hasJustEnded(o, peer)) return false;
@@ -59,7 +68,10 @@ export function isDisconnected(o: Observed, m: ObservedMember, peer: ObservedMem
 const hasJustEnded = ({ now }: Observed, { pod, answer }: ObservedMember): boolean =>
   !answer.reachable && Math.abs(now - (pod?.container.end?.at ?? 0)) < unprovenMs;
 
-/** Whether a member reports a connection to a peer that etcd's probes have neither proved nor disproved yet. They decide within two minutes. */
+/**
+ * Whether a member reports a connection to a peer that etcd's probes have neither proved nor disproved yet. They decide
+ * within two minutes.
+ */
 export const isConnectionUndecided = (o: Observed, m: ObservedMember, peer: ObservedMember): boolean =>
   reportsConnection(m, peer) &&
   probeCountOf(m, peer) !== undefined &&
@@ -72,7 +84,10 @@ export const connectionTimers = (o: Observed): readonly Timer[] => [
   ...misjudgedVoterTimers(o),
 ];
 
-/** How long the leader can report a healthy voter as inactive before that counts. The leader needs a moment to connect to a member that has just started. */
+/**
+ * How long the leader can report a healthy voter as inactive before that counts. The leader needs a moment to connect
+ * to a member that has just started.
+ */
 const misjudgedMs = 2_000;
 
 /** The leader has taken this healthy voter for inactive for longer than a start takes. */
@@ -92,7 +107,10 @@ function misjudgedVoterTimers(o: Observed): readonly Timer[] {
   );
 }
 
-/** The timers for a member's probes of a peer: how long the probe count stands still, and how long the connection is unproven. */
+/**
+ * The timers for a member's probes of a peer: how long the probe count stands still, and how long the connection is
+ * unproven.
+ */
 function peerProbeTimers(o: Observed, m: ObservedMember, peer: ObservedMember): readonly Timer[] {
   const count = probeCountOf(m, peer);
   if (count === undefined) return [];
@@ -100,7 +118,10 @@ function peerProbeTimers(o: Observed, m: ObservedMember, peer: ObservedMember): 
   return peer.answer.reachable || isProvenByProbes(o, m, peer) ? standing : [...standing, unprovenTimer(m, peer)];
 }
 
-/** Whether etcd's peer probes prove that the member is connected to the peer: their count has stood still for `probeStableMs`. */
+/**
+ * Whether etcd's peer probes prove that the member is connected to the peer: their count has stood still for
+ * `probeStableMs`.
+ */
 function isProvenByProbes(o: Observed, m: ObservedMember, peer: ObservedMember): boolean {
   const count = probeCountOf(m, peer);
   return count !== undefined && hasTimerLasted(o, probesTimer(m, peer, count), probeStableMs);

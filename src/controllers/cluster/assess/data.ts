@@ -4,13 +4,17 @@ import type { Observed } from '../observed/observed.ts';
 import { isFormerMember } from './identity.ts';
 import { isInMemory } from './medium.ts';
 
-/** Whether etcd has exited on an empty disk, although the member had data: its ticket (startup ConfigMap) is marked as used. */
+/**
+ * Whether etcd has exited on an empty disk, although the member had data: its ticket (startup ConfigMap) is marked as
+ * used.
+ */
 export const hasEmptiedDisk = (m: ObservedMember): boolean =>
   m.ticket?.voided === true && m.pod?.container.state === 'exited' && m.pod.container.end?.cause === 'EmptyDisk';
 
 /**
- * Whether the kubelet starts etcd again and again on a member's emptied disk. Meanwhile the member stays lost: otherwise each start would begin
- * `recovery.quorumLoss.after` again. With data, etcd becomes ready, also without quorum.
+ * Whether the kubelet starts etcd again and again on a member's emptied disk. Meanwhile the member stays lost:
+ * otherwise each start would begin `recovery.quorumLoss.after` again. With data, etcd becomes ready, also without
+ * quorum.
  */
 const restartsOnEmptyDisk = ({ cluster: { status } }: Observed, { name, pod }: ObservedMember): boolean =>
   status?.quorumLoss?.lost.includes(name) === true &&
@@ -18,11 +22,16 @@ const restartsOnEmptyDisk = ({ cluster: { status } }: Observed, { name, pod }: O
   pod.container.end?.cause === 'EmptyDisk' &&
   !pod.containersReady;
 
-/** Whether etcd exited because its corruption check at boot found other data than on another member. The check can't say which data is right. */
+/**
+ * Whether etcd exited because its corruption check at boot found other data than on another member. The check can't say
+ * which data is right.
+ */
 export const exitedOnInconsistentData = (m: ObservedMember): boolean =>
   !m.answer.reachable && m.pod?.container.end?.cause === 'DataDiffers';
 
-/** Why the data of a member in the membership list is lost for good. Only reads by name count as a proof, never a list. */
+/**
+ * Why the data of a member in the membership list is lost for good. Only reads by name count as a proof, never a list.
+ */
 export const listedDataLossReason = (o: Observed, m: ObservedMember): string | undefined =>
   m.listed === undefined ? undefined : dataLossReason(o, m);
 
@@ -66,9 +75,15 @@ export function dataLossReason(o: Observed, m: ObservedMember): string | undefin
 export const awaitsRestore = ({ latch, restorePod }: ObservedMember): boolean =>
   latch.restored === 'No' || restorePod !== undefined;
 
-/** Whether the member can get a Pod: only after a restore is done, on the PVC and volume that it started on, and while it is a member. */
+/**
+ * Whether the member can get a Pod: only after a restore is done, on the PVC and volume that it started on, and while
+ * it is a member.
+ */
 export const mayHavePod = (o: Observed, m: ObservedMember): boolean => !awaitsRestore(m) && hasOwnVolume(o, m);
 
-/** Whether the member still has the PVC and volume that it started on, the PVC is not being deleted, and the member was not removed. */
+/**
+ * Whether the member still has the PVC and volume that it started on, the PVC is not being deleted, and the member was
+ * not removed.
+ */
 const hasOwnVolume = (o: Observed, m: ObservedMember): boolean =>
   m.claim !== undefined && !m.claim.deleting && volumeLossReason(m, m.claim) === undefined && !isFormerMember(o, m);

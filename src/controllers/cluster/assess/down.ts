@@ -23,8 +23,8 @@ import { isDefragmenting, readAllowanceMs } from './space.ts';
 import { downTimer, hasTimerLasted, timerStartedAt, stuckTimer, unstartedTimer } from './timers.ts';
 
 /**
- * Whether a voter counts as failed: its Pod or node is visibly down, and no healthy voter is connected to it. The spec is not the cause. That the operator
- * cannot reach the member is not enough: perhaps only the operator is cut off.
+ * Whether a voter counts as failed: its Pod or node is visibly down, and no healthy voter is connected to it. The spec
+ * is not the cause. That the operator cannot reach the member is not enough: perhaps only the operator is cut off.
  */
 export const isDown = (o: Observed, m: ObservedMember): boolean =>
   isVoter(m) &&
@@ -38,8 +38,8 @@ export const isDown = (o: Observed, m: ObservedMember): boolean =>
   !exitedOnInconsistentData(m);
 
 /**
- * The first process in a new Pod possibly defragments its database. That can take some minutes, and the process listens on
- * no port before.
+ * The first process in a new Pod possibly defragments its database. That can take some minutes, and the process listens
+ * on no port before.
  */
 export const mayBeDefragmentingAtStart = ({ now }: Observed, { answer, pod, ticket }: ObservedMember): boolean =>
   !answer.reachable &&
@@ -56,7 +56,10 @@ const isFirstProcess = ({ container, containersReady, deleting }: PodFacts): boo
 /** How long a new Pod that refuses connections can count as defragmenting at startup, and not as down. */
 const maxStartupDefragmentationMs = 600_000;
 
-/** The process has just started, and possibly still reads a large database. Not after a crash: a member that crashes at each start must be replaced. */
+/**
+ * The process has just started, and possibly still reads a large database. Not after a crash: a member that crashes at
+ * each start must be replaced.
+ */
 export function mayBeLoadingDatabase(o: Observed, m: ObservedMember): boolean {
   const { pod, answer } = m;
   const startedAt = pod?.resources?.startedAt;
@@ -68,7 +71,10 @@ export function mayBeLoadingDatabase(o: Observed, m: ObservedMember): boolean {
 const isStartingCleanly = (pod: PodFacts): boolean =>
   !pod.deleting && !pod.containersReady && (pod.container.end === undefined || exitedCleanly(pod));
 
-/** How many passes over its database etcd makes when it starts: a defragmentation reads and writes it, and the index and the corruption check read it. */
+/**
+ * How many passes over its database etcd makes when it starts: a defragmentation reads and writes it, and the index and
+ * the corruption check read it.
+ */
 export const passesAtStart = 4;
 
 /** Whether Kubernetes shows the member as down: its Pod is missing, terminating or not ready, or its node is dead. */
@@ -89,8 +95,8 @@ export function isQuorumDown(o: Observed): boolean {
 }
 
 /**
- * At least one voter reports its connections, and no voter is connected to this member. Reports can be old: a Pod without
- * a node has no connections.
+ * At least one voter reports its connections, and no voter is connected to this member. Reports can be old: a Pod
+ * without a node has no connections.
  */
 function isDisconnectedFromAll(o: Observed, m: ObservedMember): boolean {
   if (m.pod?.unschedulableSince !== undefined) return healthyVoters(o).length > 0;
@@ -98,7 +104,10 @@ function isDisconnectedFromAll(o: Observed, m: ObservedMember): boolean {
   return reports.length > 0 && !reports.includes(false);
 }
 
-/** Whether this member's etcd fails to run, and no healthy voter has the same Pod spec. A replacement with that spec would not help. */
+/**
+ * Whether this member's etcd fails to run, and no healthy voter has the same Pod spec. A replacement with that spec
+ * would not help.
+ */
 export function specNeverRan(o: Observed, m: ObservedMember): boolean {
   const { pod } = m;
   if (pod === undefined || exitedCleanly(pod)) return false;
@@ -109,7 +118,10 @@ export function specNeverRan(o: Observed, m: ObservedMember): boolean {
 /** etcd ended without an error, so the kubelet starts it again. The kubelet can wait for some minutes before that. */
 const exitedCleanly = ({ container }: PodFacts): boolean => container.end?.code === 0;
 
-/** No member has started with this spec, for longer than scheduling, attaching a volume and pulling an image usually take. */
+/**
+ * No member has started with this spec, for longer than scheduling, attaching a volume and pulling an image usually
+ * take.
+ */
 export const specFailsToStart = (o: Observed, m: ObservedMember): boolean =>
   specNeverRan(o, m) && hasTimerLasted(o, unstartedTimer(m), normalRestartMs);
 
@@ -129,8 +141,8 @@ export const isRestarting = (o: Observed, m: ObservedMember): boolean =>
 const normalRestartMs = 20_000;
 
 /**
- * Whether the new spec is taken as the reason why the member does not run. Do not blame the spec when a member cannot be scheduled: its replacement shows
- * the same problem.
+ * Whether the new spec is taken as the reason why the member does not run. Do not blame the spec when a member cannot
+ * be scheduled: its replacement shows the same problem.
  */
 export const isBlamedOnSpec = (o: Observed, m: ObservedMember): boolean =>
   specNeverRan(o, m) && m.pod?.node !== undefined && !isOutdated(o, m) && !wasDownBefore(o, m);
@@ -146,27 +158,37 @@ function wasDownBefore(o: Observed, m: ObservedMember): boolean {
 /** A member that was down this long before its Pod was created was not merely restarting. */
 const longerThanRestartMs = 15_000;
 
-/** Whether etcd exits because of the new spec. For example, etcd refuses a flag. A new member shows that only when it joins. */
+/**
+ * Whether etcd exits because of the new spec. For example, etcd refuses a flag. A new member shows that only when it
+ * joins.
+ */
 export const crashesOnSpec = (o: Observed, m: ObservedMember): boolean =>
   (m.pod?.container.state === 'exited' || isDownInCrashLoop(o, m)) && isBlamedOnSpec(o, m);
 
-/** The most log entries that a learner can lag and count as caught up. At a few thousand writes a second this is a tenth of a second. */
+/**
+ * The most log entries that a learner can lag and count as caught up. At a few thousand writes a second this is a tenth
+ * of a second.
+ */
 export const caughtUpLagEntries = 300;
 
 /**
- * Whether a learner still receives its initial data. For a large database, the raft snapshot of the leader takes minutes. Until its end, the learner has no
- * data.
+ * Whether a learner still receives its initial data. For a large database, the raft snapshot of the leader takes
+ * minutes. Until its end, the learner has no data.
  */
 export const isReceivingSnapshot = ({ answer }: ObservedMember): boolean =>
   !answer.reachable && answer.copying === true;
 
-/** Whether a learner is far behind and not catching up, or does not answer. Not while it receives its snapshot, or crashes because of the spec. */
+/**
+ * Whether a learner is far behind and not catching up, or does not answer. Not while it receives its snapshot, or
+ * crashes because of the spec.
+ */
 export const isStuckLearner = (o: Observed, m: ObservedMember): boolean =>
   isLearner(m) && !crashesOnSpec(o, m) && !isReceivingSnapshot(m) && isNotCatchingUp(o, m);
 
 /**
  * How many raft entries a learner lags behind the leader, also while it is too far behind to serve.
- * It serves only once it has applied the entry that publishes its client URLs, which follows all that was written during its snapshot.
+ * It serves only once it has applied the entry that publishes its client URLs, which follows all that was written
+ * during its snapshot.
  */
 export function learnerLagOf(o: Observed, m: ObservedMember): number | undefined {
   if (m.answer.reachable) return lagOf(o, m);
@@ -174,7 +196,10 @@ export function learnerLagOf(o: Observed, m: ObservedMember): number | undefined
   return lag > caughtUpLagEntries ? lag : undefined;
 }
 
-/** Whether a learner lags far behind the leader without getting nearer. If its lag is unknown: whether it is unhealthy while a voter is healthy. */
+/**
+ * Whether a learner lags far behind the leader without getting nearer. If its lag is unknown: whether it is unhealthy
+ * while a voter is healthy.
+ */
 function isNotCatchingUp(o: Observed, m: ObservedMember): boolean {
   const lag = learnerLagOf(o, m);
   if (lag === undefined) return !isHealthy(m) && healthyVoters(o).length > 0;
@@ -187,17 +212,23 @@ export const isSilentLearner = (m: ObservedMember): boolean =>
   isLearner(m) && m.listed?.published === true && m.pod?.container.state === 'running' && !m.answer.reachable;
 
 /**
- * Whether a learner still waits for etcd to publish its name and client URLs through raft (its announcement), and no longer than is usual. That can outlast the
- * shortest `recovery.replaceAfter`.
+ * Whether a learner still waits for etcd to publish its name and client URLs through raft (its announcement), and no
+ * longer than is usual. That can outlast the shortest `recovery.replaceAfter`.
  */
 export const isAnnouncing = (o: Observed, m: ObservedMember): boolean =>
   !m.answer.reachable &&
   m.answer.announcing === true &&
   !hasTimerLasted(o, stuckTimer(m), announcementRetryMs(o) + startMarginMs);
 
-/** After this time etcd repeats the publishing of a new member's name and client URLs: five seconds and two election timeouts. */
+/**
+ * After this time etcd repeats the publishing of a new member's name and client URLs: five seconds and two election
+ * timeouts.
+ */
 export const announcementRetryMs = (o: Observed): number =>
   5_000 + 2 * (parseOptionalDurationMs(o.cluster.spec.etcd.electionTimeout) ?? 1_000);
 
-/** The margin that is added to the wait for a learner to publish its name and client URLs. The timer also counts the start of the container. */
+/**
+ * The margin that is added to the wait for a learner to publish its name and client URLs. The timer also counts the
+ * start of the container.
+ */
 const startMarginMs = 25_000;

@@ -10,13 +10,19 @@ import { presumedVoters } from './members.ts';
 import { liveDataBytes } from './space.ts';
 import { hasReplacePolicy, storageClassObstacle } from './volumes.ts';
 
-/** The fraction of the backend quota at which volumes begin to grow automatically. The rest must last until all members have restarted with the next quota. */
+/**
+ * The fraction of the backend quota at which volumes begin to grow automatically. The rest must last until all members
+ * have restarted with the next quota.
+ */
 const growthThreshold = 0.5;
 
 /** Whether the data fills half of the backend quota. By the bytes in use, so free pages in the file never count. */
 export const isHalfFull = (o: Observed, quota = Infinity): boolean => liveDataBytes(o) >= growthThreshold * quota;
 
-/** Whether the volumes should grow towards `storage.maxSize`: the data fills half of the quota that a volume can hold, also if the spec has another. */
+/**
+ * Whether the volumes should grow towards `storage.maxSize`: the data fills half of the quota that a volume can hold,
+ * also if the spec has another.
+ */
 export function needsGrowth(o: Observed): boolean {
   const { size, maxSize } = o.cluster.spec.storage;
   return maxSize !== undefined && isHalfFull(o, quotaForVolume(bytesOf(size)));
@@ -27,8 +33,8 @@ export const largestUsefulBytes = ({ etcd }: EtcdClusterSpec): number =>
   volumeForQuota(bytesOf(etcd.backendQuota) || maxQuotaBytes);
 
 /**
- * The size to which volumes grow next: twice the present one, or more if this much data would fill half of that quota. Undefined at the limit, and without
- * `maxSize`.
+ * The size to which volumes grow next: twice the present one, or more if this much data would fill half of that quota.
+ * Undefined at the limit, and without `maxSize`.
  */
 export function nextVolumeSize(spec: EtcdClusterSpec, dataBytes = 0): string | undefined {
   const size = bytesOf(spec.storage.size);
@@ -49,7 +55,10 @@ export function growthObstacle(o: Observed): string | undefined {
   )[0];
 }
 
-/** The size of a backup from which a new cluster gets larger volumes at once, so that it does not begin almost full. Undefined if they cannot be larger. */
+/**
+ * The size of a backup from which a new cluster gets larger volumes at once, so that it does not begin almost full.
+ * Undefined if they cannot be larger.
+ */
 export function backupSizeThatGrows(o: Observed): number | undefined {
   const { spec } = o.cluster;
   if (areFirstMembersFinal(o) || nextVolumeSize(spec) === undefined) return undefined;

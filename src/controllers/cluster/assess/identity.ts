@@ -4,7 +4,10 @@ import { isQuarantined, type Latch } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
-/** The identity of the observed EtcdCluster (name, namespace, UID, DNS domain), from which its objects get their names and metadata. */
+/**
+ * The identity of the observed EtcdCluster (name, namespace, UID, DNS domain), from which its objects get their names
+ * and metadata.
+ */
 export const clusterName = (o: Observed): ClusterName => clusterNameOf(o.cluster, o.settings.clusterDomain);
 
 /** The ID of the etcd cluster, from the status. If the status was lost: from a PVC. */
@@ -20,19 +23,22 @@ export const originalUIDOf = ({ cluster, members }: Observed): string | undefine
 export const isBeforeBootstrap = (o: Observed): boolean => latchedClusterID(o) === undefined && !o.membership.known;
 
 /**
- * Whether the cluster's data is being replaced, after a loss of quorum or for a restore in place: the old members are being stopped, also if they still answer,
- * and the new cluster has no ID yet.
+ * Whether the cluster's data is being replaced, after a loss of quorum or for a restore in place: the old members are
+ * being stopped, also if they still answer, and the new cluster has no ID yet.
  */
 export const isRecovering = (o: Observed): boolean =>
   latchedClusterID(o) === undefined && (o.cluster.status?.recoveries ?? []).length > 0;
 
-/** Whether the member's PVC is possibly of an earlier etcd cluster, whose data was replaced. Without the status, only the PVC's removal annotation says so. */
+/**
+ * Whether the member's PVC is possibly of an earlier etcd cluster, whose data was replaced. Without the status, only
+ * the PVC's removal annotation says so.
+ */
 const isOfReplacedCluster = ({ cluster }: Pick<Observed, 'cluster'>, latch: Latch): boolean =>
   isQuarantined(latch) || cluster.status?.recoveries?.some((each) => each.clusterID === latch.clusterID) === true;
 
 /**
- * Whether a bootstrap member has possibly started. From then on, names, number and version of the first members stay, and so do their PVCs: the members can
- * have data that the operator has not seen.
+ * Whether a bootstrap member has possibly started. From then on, names, number and version of the first members stay,
+ * and so do their PVCs: the members can have data that the operator has not seen.
  */
 export const areFirstMembersFinal = (o: Pick<Observed, 'cluster' | 'members'>): boolean =>
   latchedClusterID(o) !== undefined ||
@@ -50,12 +56,16 @@ export function latchedVersion({ cluster, members }: Observed): string | undefin
 /** Whether the member has run, according to its latch: the state that the operator records on its PVC. */
 export const hasStarted = (m: ObservedMember): boolean => m.latch.started !== undefined;
 
-/** Whether the member is recorded as started and its ticket (startup ConfigMap) is voided, so that it can never start on an empty disk. */
+/**
+ * Whether the member is recorded as started and its ticket (startup ConfigMap) is voided, so that it can never start on
+ * an empty disk.
+ */
 export const isLatched = (m: ObservedMember): boolean => hasStarted(m) && m.ticket?.voided === true;
 
 /**
- * Whether this member was ever in etcd's membership list, by the annotations on its PVC. For one that never ran, the annotation of its removal counts.
- * If the PVC is deleted or replaced, the proof is that its ticket (startup ConfigMap) is marked as used.
+ * Whether this member was ever in etcd's membership list, by the annotations on its PVC. For one that never ran, the
+ * annotation of its removal counts. If the PVC is deleted or replaced, the proof is that its ticket (startup ConfigMap)
+ * is marked as used.
  */
 export const wasKnown = (m: ObservedMember): boolean =>
   hasStarted(m) ||
@@ -64,11 +74,16 @@ export const wasKnown = (m: ObservedMember): boolean =>
   m.latch.removed !== undefined ||
   m.ticket?.voided === true;
 
-/** Whether the operator created this member. PVCs that the operator creates have a note of the version from the start. */
+/**
+ * Whether the operator created this member. PVCs that the operator creates have a note of the version from the start.
+ */
 const isMadeByUs = (m: ObservedMember): boolean =>
   m.claim === undefined ? m.pod !== undefined : m.latch.version !== undefined;
 
-/** Whether the operator created this member, and etcd does not know it yet. A leftover startup ConfigMap without PVC and Pod is no new member. */
+/**
+ * Whether the operator created this member, and etcd does not know it yet. A leftover startup ConfigMap without PVC and
+ * Pod is no new member.
+ */
 export const isNewMember = (o: Observed, m: ObservedMember): boolean =>
   o.membership.known && m.listed === undefined && !wasKnown(m) && isMadeByUs(m);
 
@@ -76,6 +91,9 @@ export const isNewMember = (o: Observed, m: ObservedMember): boolean =>
 export const isRemoved = (o: Pick<Observed, 'membership'>, m: ObservedMember): boolean =>
   o.membership.known && m.listed === undefined && wasKnown(m);
 
-/** Whether the member was removed from etcd, also where there is no membership list: the operator deletes the ticket only after etcd has removed the member. */
+/**
+ * Whether the member was removed from etcd, also where there is no membership list: the operator deletes the ticket
+ * only after etcd has removed the member.
+ */
 export const isFormerMember = (o: Pick<Observed, 'membership'>, m: ObservedMember): boolean =>
   isRemoved(o, m) || (m.listed === undefined && m.latch.removed !== undefined && m.ticket === undefined);

@@ -17,21 +17,30 @@ type MediumInputs = Pick<Observed, 'cluster' | 'members'>;
 export const observedMediumOf = ({ pod, claim }: ObservedMember): Medium | undefined =>
   pod?.medium ?? (claim === undefined ? undefined : 'Disk');
 
-/** The storage medium (disk or memory) of a member. Without Pod and PVC, from its startup ConfigMap, where the operator records it before the member starts. */
+/**
+ * The storage medium (disk or memory) of a member. Without Pod and PVC, from its startup ConfigMap, where the operator
+ * records it before the member starts.
+ */
 export const mediumOf = (o: MediumInputs, m: ObservedMember): Medium =>
   observedMediumOf(m) ?? m.ticket?.medium ?? fallbackMedium(o);
 
 /** Whether the member keeps its data in memory, and not on a PVC. */
 export const isInMemory = (o: MediumInputs, m: ObservedMember): boolean => mediumOf(o, m) === 'Memory';
 
-/** The storage medium (disk or memory) to assume for members from an earlier operator, which noted no medium: its clusters had only one. */
+/**
+ * The storage medium (disk or memory) to assume for members from an earlier operator, which noted no medium: its
+ * clusters had only one.
+ */
 const fallbackMedium = (o: MediumInputs): Medium => (hasClaims(o) ? 'Disk' : o.cluster.spec.storage.medium);
 
 /** Whether the cluster has PVCs, or is going to have some. Those of former members count. */
 export const hasClaims = (o: MediumInputs): boolean =>
   o.cluster.spec.storage.medium === 'Disk' || o.members.some(({ claim }) => claim !== undefined);
 
-/** The storage media (disk, memory) that the members really have. The spec can differ after a takeover of PVCs, or after an edit in two steps. */
+/**
+ * The storage media (disk, memory) that the members really have. The spec can differ after a takeover of PVCs, or after
+ * an edit in two steps.
+ */
 export function mediaOf(o: MediumInputs): readonly Medium[] {
   const staying = o.members.filter((m) => m.latch.removed === undefined);
   const isOnDisk = staying.some((m) => m.claim !== undefined);
@@ -45,7 +54,10 @@ export function mediumOfNewMembers(o: MediumInputs): Medium {
   return areFirstMembersFinal(o) && updatePolicy !== 'Replace' && mediaOf(o).includes('Disk') ? 'Disk' : medium;
 }
 
-/** How the medium of the member differs from the spec. A change of the medium needs a new member, to which etcd copies the data. */
+/**
+ * How the medium of the member differs from the spec. A change of the medium needs a new member, to which etcd copies
+ * the data.
+ */
 export function mediumMismatchReason(o: MediumInputs, m: ObservedMember): string | undefined {
   const has = mediumOf(o, m);
   if (has === o.cluster.spec.storage.medium) return undefined;

@@ -10,7 +10,10 @@ import { isDefragmenting } from './space.ts';
 import { isHealthy, isVoter, formatMemberNames, type ReachableMemberAnswer } from './members.ts';
 import { versionBeforeFailedRollback } from './version-rollback.ts';
 
-/** Why the member does not run or serve. Messages of the scheduler, the kubelet and etcd stay as they are: people search for them. */
+/**
+ * Why the member does not run or serve. Messages of the scheduler, the kubelet and etcd stay as they are: people search
+ * for them.
+ */
 export function memberProblem(m: ObservedMember): string {
   if (m.pod === undefined) return noPodMessage(m);
   if (m.pod.deleting) return `its Pod is being deleted${m.pod.node === undefined ? '' : ` on ${m.pod.node}`}`;
@@ -40,7 +43,10 @@ function notServingMessage(m: ObservedMember, answer: ReachableMemberAnswer): st
 /** One text for whichever call has timed out: each change of the status is a write. */
 const tooSlowMessage = 'it accepts connections, but answers no linearizable read in time';
 
-/** The status message for a member whose container waits for its ticket, the ConfigMap without which etcd does not start. */
+/**
+ * The status message for a member whose container waits for its ticket, the ConfigMap without which etcd does not
+ * start.
+ */
 function awaitingTicketMessage(m: ObservedMember): string {
   if (m.ticket !== undefined) return 'it is about to start';
   return m.service === undefined ? 'its Service does not exist' : 'it waits for other members before it starts';
@@ -83,8 +89,8 @@ export const formatDetailedMemberProblems = (o: Observed, members: readonly Obse
 export const isDiskFull = (m: ObservedMember): boolean => unresolvedCrashOf(m)?.cause === 'DiskFull';
 
 /**
- * Says for a plan's message which members are not in a state, such as `a is not healthy: …` with its problem. Of several members only the names, because
- * `status.members` has the problems.
+ * Says for a plan's message which members are not in a state, such as `a is not healthy: …` with its problem. Of
+ * several members only the names, because `status.members` has the problems.
  */
 export function formatMembersNotInState(
   state: 'healthy' | 'ready',
@@ -96,7 +102,10 @@ export function formatMembersNotInState(
   return `${first.name} is not ${state}: ${detailedMemberProblem(o, first)}`;
 }
 
-/** The main problem of a member, for the status. While the kubelet restarts a member whose data differs, its last exit says more than "no answer". */
+/**
+ * The main problem of a member, for the status. While the kubelet restarts a member whose data differs, its last exit
+ * says more than "no answer".
+ */
 const primaryProblem = (m: ObservedMember): string =>
   exitedOnInconsistentData(m) ? (m.pod?.container.message ?? '') : memberProblem(m);
 
@@ -123,7 +132,10 @@ function rollbackProblem(m: ObservedMember): string | undefined {
   return version && `if its data is too new, set spec.version to ${version} again`;
 }
 
-/** Says that the node of the member is deleted or not ready. Undefined also where the operator is not allowed to read Nodes. */
+/**
+ * Says that the node of the member is deleted or not ready. Undefined also where the operator is not allowed to read
+ * Nodes.
+ */
 export function nodeProblem(o: Observed, { pod }: ObservedMember): string | undefined {
   const node = pod?.node === undefined ? undefined : o.nodes[pod.node];
   if (pod?.node === undefined || node === undefined || (node.ready && !node.gone)) return undefined;
@@ -136,7 +148,10 @@ export function formatDeletedPods(o: Observed, members: readonly ObservedMember[
   return `the deleted ${members.length === 1 ? 'Pod' : 'Pods'} of ${formatShortList(where)}`;
 }
 
-/** Names a member's node at the end of a message: ` (on node b)`, or the problem of that node in parentheses. Empty without a node. */
+/**
+ * Names a member's node at the end of a message: ` (on node b)`, or the problem of that node in parentheses. Empty
+ * without a node.
+ */
 export function formatNodeSuffix(o: Observed, m: ObservedMember): string {
   if (m.pod?.node === undefined) return '';
   return ` (${nodeProblem(o, m) ?? `on node ${m.pod.node}`})`;

@@ -30,7 +30,8 @@ export const isLearner = (m: ObservedMember): boolean => m.listed?.isLearner ===
 export const neverJoined = (m: ObservedMember): boolean => m.listed?.name === '';
 
 /**
- * The voting members. Without etcd's membership list: those that have run. A used ticket (startup ConfigMap) proves that too, also after the PVC is deleted.
+ * The voting members. Without etcd's membership list: those that have run. A used ticket (startup ConfigMap) proves
+ * that too, also after the PVC is deleted.
  */
 export function presumedVoters(o: Observed): readonly ObservedMember[] {
   if (o.membership.known) return o.members.filter(isVoter);
@@ -40,16 +41,22 @@ export function presumedVoters(o: Observed): readonly ObservedMember[] {
 }
 
 /**
- * Whether the member is a learner by the label of its Pod. A voter that the operator is removing has the same label. After a promotion, the member knows
- * it before its label says so.
+ * Whether the member is a learner by the label of its Pod. A voter that the operator is removing has the same label.
+ * After a promotion, the member knows it before its label says so.
  */
 const isLabeledLearner = ({ pod, answer, latch: { removed } }: ObservedMember): boolean =>
   pod?.role === 'learner' && !isVoterRemoval(removed) && !(answer.reachable && !answer.isLearner);
-/** Whether the member's Pod is ready to start, and lacks only its ticket, the ConfigMap without which etcd does not start. */
+/**
+ * Whether the member's Pod is ready to start, and lacks only its ticket, the ConfigMap without which etcd does not
+ * start.
+ */
 export const awaitsTicket = (m: ObservedMember): boolean =>
   m.pod?.container.state === 'awaitsTicket' && !m.pod.deleting;
 
-/** Whether a member has its Pod and Service, and lacks only its ticket (startup ConfigMap). Without its Service, no other member could connect to this one. */
+/**
+ * Whether a member has its Pod and Service, and lacks only its ticket (startup ConfigMap). Without its Service, no
+ * other member could connect to this one.
+ */
 export const isReadyToStart = (m: ObservedMember): boolean => awaitsTicket(m) && m.service !== undefined;
 
 /**
@@ -95,8 +102,8 @@ export function reachableLeaderOf(o: Observed): ObservedMember | undefined {
 const maxLeadershipTransfers = 3;
 
 /**
- * Whether to try a leadership transfer away from this member. Some transfers never succeed. After three attempts the operator continues without one, and
- * etcd elects a leader.
+ * Whether to try a leadership transfer away from this member. Some transfers never succeed. After three attempts the
+ * operator continues without one, and etcd elects a leader.
  */
 export function canTransferLeadership({ earlier }: Observed, from: ObservedMember): boolean {
   // etcd refuses. A leader that ends hands over by itself.
@@ -147,7 +154,10 @@ export function isOnCordonedNode(o: Observed, m: ObservedMember): boolean {
   return node?.cordoned === true;
 }
 
-/** The etcd versions of the voters, the oldest first. One that does not answer counts with the version that it was last asked to run. */
+/**
+ * The etcd versions of the voters, the oldest first. One that does not answer counts with the version that it was last
+ * asked to run.
+ */
 export const voterVersions = (o: Observed): readonly string[] =>
   presumedVoters(o)
     .flatMap((m) => reachableAnswerOf(m)?.version ?? m.latch.version ?? [])

@@ -22,12 +22,15 @@ export function isBeforeFirstPod({ cluster, members }: Observed): boolean {
 }
 
 /**
- * The NetworkPolicy that the cluster should have. Tenant namespaces come from the grants ConfigMap and from etcd, and not from a list of EtcdUsers.
- * So they keep their access while that list cannot be read.
+ * The NetworkPolicy that the cluster should have. Tenant namespaces come from the grants ConfigMap and from etcd, and
+ * not from a list of EtcdUsers. So they keep their access while that list cannot be read.
  */
 export const wantedPolicy = (o: Observed): NetworkPolicy => policyForTenants(o, namespacesOfTenants(o));
 
-/** How the live NetworkPolicy differs from the wanted one. `Tenants`: only in namespaces that a wildcard of a delegation matches. */
+/**
+ * How the live NetworkPolicy differs from the wanted one. `Tenants`: only in namespaces that a wildcard of a delegation
+ * matches.
+ */
 export function policyDifference(o: Observed): 'None' | 'Tenants' | 'Other' {
   const live = o.networkPolicy?.live;
   if (live === undefined) return 'Other';
@@ -51,13 +54,16 @@ function policyForTenants(o: Observed, candidates: readonly string[]): NetworkPo
 }
 
 /**
- * Whether this is a valid name of a namespace. A role in etcd or an edited note can name any text as its namespace. Kubernetes would then refuse each
- * write of the policy.
+ * Whether this is a valid name of a namespace. A role in etcd or an edited note can name any text as its namespace.
+ * Kubernetes would then refuse each write of the policy.
  */
 const isNamespaceName = (name: string): boolean =>
   name.length <= 63 && new RegExp(`^${patterns.namespace}$`).test(name);
 
-/** Whether the live NetworkPolicy matches the desired one. The rules must be equal: an added rule, source or port opens more. */
+/**
+ * Whether the live NetworkPolicy matches the desired one. The rules must be equal: an added rule, source or port opens
+ * more.
+ */
 function isSamePolicy(live: NetworkPolicy, { metadata = {}, spec }: NetworkPolicy): boolean {
   const { podSelector, policyTypes, ingress, egress } = { ...live.spec };
   const { name: _, namespace: __, ...wanted } = metadata;

@@ -25,12 +25,15 @@ import { activeVoterCount, canVoteBeforeServing } from './announcement.ts';
 const voterCounts = (o: Observed) => ({ voters: voterCount(o), healthy: activeVoterCount(o) });
 
 /**
- * How long a new member can be on a dead node before it is deleted. A node that is back within this time starts its new members. The delay also limits how
- * often new members are created and deleted.
+ * How long a new member can be on a dead node before it is deleted. A node that is back within this time starts its new
+ * members. The delay also limits how often new members are created and deleted.
  */
 const strandedMs = 30_000;
 
-/** The members that etcd does not know yet. Without those that can never start, or whose storage is not what the spec asks for: the operator deletes them. */
+/**
+ * The members that etcd does not know yet. Without those that can never start, or whose storage is not what the spec
+ * asks for: the operator deletes them.
+ */
 export const newMembers = (o: Observed): readonly ObservedMember[] =>
   o.members.filter(
     (m) =>
@@ -40,7 +43,10 @@ export const newMembers = (o: Observed): readonly ObservedMember[] =>
       !hasTimerLasted(o, strandedTimer(m), strandedMs),
   );
 
-/** Whether the medium or the PVC of a new member differs from the spec. The member has no data yet, so another one with the right storage costs nothing. */
+/**
+ * Whether the medium or the PVC of a new member differs from the spec. The member has no data yet, so another one with
+ * the right storage costs nothing.
+ */
 export const hasOtherStorage = (o: Observed, m: ObservedMember): boolean =>
   mediumOf(o, m) !== mediumOfNewMembers(o) || hasOtherClaim(o, m);
 
@@ -50,21 +56,30 @@ export function hasOtherClaim(o: Observed, { claim }: ObservedMember): boolean {
   return claim.storageHash !== storageHash(o.cluster.spec);
 }
 
-/** The time for a new member to get ready to start: longer than scheduling, binding a volume and pulling an image usually take. */
+/**
+ * The time for a new member to get ready to start: longer than scheduling, binding a volume and pulling an image
+ * usually take.
+ */
 const readyTimeoutMs = 300_000;
 
 /**
- * Whether a new member is still not ready to start after `readyTimeoutMs`. A person must act: no node, volume or image comes by itself. After a correction
- * there is a new Pod, and the time starts again.
+ * Whether a new member is still not ready to start after `readyTimeoutMs`. A person must act: no node, volume or image
+ * comes by itself. After a correction there is a new Pod, and the time starts again.
  */
 export const isNewMemberOverdue = (o: Observed, m: ObservedMember): boolean =>
   !isReadyToStart(m) && o.now - (m.pod?.createdAt ?? o.now) >= readyTimeoutMs;
 
-/** Whether the Pod has been unschedulable for 30 s. The scheduler sometimes needs a moment, for example for Pods that are still terminating. */
+/**
+ * Whether the Pod has been unschedulable for 30 s. The scheduler sometimes needs a moment, for example for Pods that
+ * are still terminating.
+ */
 export const isUnschedulable = (o: Observed, { pod }: ObservedMember): boolean =>
   pod?.unschedulableSince !== undefined && o.now - pod.unschedulableSince >= 30_000;
 
-/** Whether a new member cannot start: its Pod gets no node, or the kubelet reports an error. Only a person or an autoscaler can change that. */
+/**
+ * Whether a new member cannot start: its Pod gets no node, or the kubelet reports an error. Only a person or an
+ * autoscaler can change that.
+ */
 export const isBlocked = (o: Observed, m: ObservedMember): boolean =>
   isUnschedulable(o, m) || m.pod?.container.blocked === true;
 

@@ -34,7 +34,10 @@ export const isOutdated = (o: OutdatedInputs, m: ObservedMember): boolean => mem
 /** Whether version, image or Pod of the member differ from the spec, at the next version of the upgrade path. */
 export const isBehindSpec = (o: OutdatedInputs, m: ObservedMember): boolean => memoizedIsBehindSpec(o)(m);
 
-/** The cache behind `isOutdated`: whether a member has to change for the spec, or restart. Most rules ask this for every member. */
+/**
+ * The cache behind `isOutdated`: whether a member has to change for the spec, or restart. Most rules ask this for every
+ * member.
+ */
 const memoizedIsOutdated = memoizeByObject((o: OutdatedInputs) =>
   memoizeByObject((m: ObservedMember) => isBehindSpec(o, m) || mustRestart(o, m)),
 );
@@ -44,15 +47,18 @@ const memoizedIsBehindSpec = memoizeByObject((o: OutdatedInputs) =>
 );
 
 /**
- * Whether the member has another etcd version than this, or its Pod has another spec. Always false for versions that this operator does not know: it could not
- * create the Pod.
+ * Whether the member has another etcd version than this, or its Pod has another spec. Always false for versions that
+ * this operator does not know: it could not create the Pod.
  */
 export function differsFromSpecAt(o: OutdatedInputs, m: ObservedMember, version: string | undefined): boolean {
   if (version === undefined || minorOf(version) === undefined) return false;
   return version !== m.latch.version || needsPodForSpec(o, m, version) || hasOtherImage(o, m, version);
 }
 
-/** Whether the spec calls for a new Pod now. Data in memory is lost with its Pod. A member that is about to leave memory gets a new image only. */
+/**
+ * Whether the spec calls for a new Pod now. Data in memory is lost with its Pod. A member that is about to leave memory
+ * gets a new image only.
+ */
 const needsPodForSpec = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   !isLeavingMemory(o, m) && !waitsForDowngrade(o, m) && hasOldPod(o, m, version);
 
@@ -67,8 +73,8 @@ export const isPostponed = (o: OutdatedInputs, m: ObservedMember): boolean =>
   waitsForDowngrade(o, m) && !isLeavingMemory(o, m) && (isRestartDue(o, m) || hasOldPod(o, m, m.latch.version ?? ''));
 
 /**
- * Whether a member's Pod is outdated: it has another spec hash, an unfinished in-place resize, or a file system that waits for a new Pod to grow.
- * After a resize has begun, the Pod possibly differs from its hash.
+ * Whether a member's Pod is outdated: it has another spec hash, an unfinished in-place resize, or a file system that
+ * waits for a new Pod to grow. After a resize has begun, the Pod possibly differs from its hash.
  */
 const hasOldPod = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   hasOtherHash(o, m, version) || m.pod?.resources?.open !== undefined || (m.pod !== undefined && awaitsNewPod(m));
@@ -85,7 +91,10 @@ const podHashOf = (o: OutdatedInputs, m: ObservedMember, spec: EtcdClusterSpec, 
 export const nextPodHash = (o: OutdatedInputs, m: ObservedMember): string =>
   podHashOf(o, m, specForMember(o, m), m.latch.version ?? '');
 
-/** Whether a member's Pod was made with these CPU and memory resources, and otherwise with the current spec. Nothing else asks for a restart. */
+/**
+ * Whether a member's Pod was made with these CPU and memory resources, and otherwise with the current spec. Nothing
+ * else asks for a restart.
+ */
 export function lacksOnlyResources(o: OutdatedInputs, m: ObservedMember, resources: Resources): boolean {
   const { version } = m.latch;
   if (version === undefined || version !== nextVersionOf(o, m)) return false;
@@ -93,7 +102,10 @@ export function lacksOnlyResources(o: OutdatedInputs, m: ObservedMember, resourc
   return podHashOf(o, m, { ...specForMember(o, m), resources }, version) === m.pod?.podHash;
 }
 
-/** Whether the file system of a member's volume needs a new Pod to grow, and gets one anyway, for example for a larger quota. */
+/**
+ * Whether the file system of a member's volume needs a new Pod to grow, and gets one anyway, for example for a larger
+ * quota.
+ */
 export const growsWithRestart = (o: OutdatedInputs, m: ObservedMember): boolean =>
   awaitsNewPod(m) && (hasOtherHash(o, m, nextVersionOf(o, m) ?? '') || isRestartDue(o, m));
 
@@ -102,16 +114,16 @@ const hasOtherImage = (o: OutdatedInputs, m: ObservedMember, version: string): b
   m.pod !== undefined && podHashesOf(specForMember(o, m), o.settings, version).image !== m.pod.imageHash;
 
 /**
- * Whether the change needs a new Pod, and not only a new image. Kubernetes can change the image of a Pod. A member that restarts anyway gets its resources
- * with a new Pod.
+ * Whether the change needs a new Pod, and not only a new image. Kubernetes can change the image of a Pod. A member that
+ * restarts anyway gets its resources with a new Pod.
  */
 export const needsNewPod = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   needsPodForSpec(o, m, version) || mustRestart(o, m) || (hasOtherImage(o, m, version) && isImageReplaced(o, m));
 
 /**
- * Whether the image has to change through a new Pod because of a webhook. A webhook replaces images when a Pod is created, for example by those of a
- * mirror. Most do not replace the image in a changed Pod, so the node could not pull it. Data in memory that no replacement can take over keeps its Pod
- * anyway.
+ * Whether the image has to change through a new Pod because of a webhook. A webhook replaces images when a Pod is
+ * created, for example by those of a mirror. Most do not replace the image in a changed Pod, so the node could not pull
+ * it. Data in memory that no replacement can take over keeps its Pod anyway.
  */
 const isImageReplaced = (o: OutdatedInputs, m: ObservedMember): boolean =>
   (m.pod?.imageReplaced === true || m.imagePod?.imageReplaced === true) &&
@@ -137,8 +149,8 @@ export const membersToUpdate = (o: OutdatedInputs): readonly ObservedMember[] =>
   o.members.filter((m) => isOutdated(o, m) || m.pod?.changing === true);
 
 /**
- * Whether a rollout is under way. Outside maintenance windows the operator still finishes a replacement. Then the cluster has more members than the spec
- * asks for.
+ * Whether a rollout is under way. Outside maintenance windows the operator still finishes a replacement. Then the
+ * cluster has more members than the spec asks for.
  */
 export function isRolling(o: Parameters<typeof membersToUpdate>[0] & Pick<Observed, 'now'>): boolean {
   const { rollout, size } = o.cluster.spec;

@@ -1,6 +1,6 @@
 // Whether a member gets changed `resources` in its running Pod, and how far that is. Pure.
-// The operator compares the spec with what it gave the Pod, never with what the Pod has. So what an autoscaler sets stays.
-// Why: docs/decisions/0025-resizes-in-place.md
+// The operator compares the spec with what it gave the Pod, never with what the Pod has. So what an autoscaler sets
+// stays. Why: docs/decisions/0025-resizes-in-place.md
 import { hash } from '../../../values/hash.ts';
 import { memoizeByObject } from '../../../values/memo.ts';
 import { formatBytes, isQuantityBelow, wholeQuantity } from '../../../values/quantity.ts';
@@ -41,7 +41,10 @@ export interface Resize {
   readonly why?: string;
 }
 
-/** The in-place resize of this member. Undefined: the member has the resources of the spec, or restarts for another change anyway. */
+/**
+ * The in-place resize of this member. Undefined: the member has the resources of the spec, or restarts for another
+ * change anyway.
+ */
 export const resizeOf = (o: Observed, m: ObservedMember): Resize | undefined => memoizedResize(o)(m);
 
 /** The cache behind `resizeOf`: the in-place resize of each member's Pod, by observation. */
@@ -58,7 +61,10 @@ export const resizeImpossibleReason = (o: Observed, members: readonly ObservedMe
 /** The hash of `spec.resources`, which identifies the target of an in-place resize. */
 export const resourcesHash = (o: Observed): string => hash(o.cluster.spec.resources);
 
-/** Computes the in-place resize that a member's Pod needs, with its state or why it is impossible. Undefined if there is none. */
+/**
+ * Computes the in-place resize that a member's Pod needs, with its state or why it is impossible. Undefined if there is
+ * none.
+ */
 function assessResize(o: Observed, m: ObservedMember): Resize | undefined {
   const facts = m.pod?.resources;
   if (facts === undefined || !isVoter(m) || m.pod?.deleting === true || !isBehindSpec(o, m)) return undefined;
@@ -73,8 +79,9 @@ function assessResize(o: Observed, m: ObservedMember): Resize | undefined {
 type ResourceChange = Pick<Resize, 'fields' | 'amounts' | 'lowersMemory'>;
 
 /**
- * The requests and limits that the spec has changed since a member's Pod got its resources. Undefined if more than resources has changed.
- * Pods of older operators do not record their resources. Their hash shows which ones they were made with.
+ * The requests and limits that the spec has changed since a member's Pod got its resources. Undefined if more than
+ * resources has changed. Pods of older operators do not record their resources. Their hash shows which ones they were
+ * made with.
  */
 function resourceChangeOf(
   o: Observed,
@@ -91,7 +98,10 @@ function resourceChangeOf(
   return { fields, amounts, lowersMemory: lowersMemoryLimit(flattenResources(actual ?? asked), amounts) };
 }
 
-/** Applies the changed fields to the amounts of the Pod. Amounts of others stay, unless they do not fit the changed ones. */
+/**
+ * Applies the changed fields to the amounts of the Pod. Amounts of others stay, unless they do not fit the changed
+ * ones.
+ */
 function mergeAmounts(asked: ResourceAmounts, wanted: ResourceAmounts, fields: readonly string[]): ResourceAmounts {
   const kept = Object.fromEntries(Object.entries(asked).filter(([field]) => !fields.includes(field)));
   const gentle = { ...wanted, ...kept };
@@ -112,11 +122,17 @@ function resizeStateOf(o: Observed, facts: ResourceFacts, { amounts }: ResourceC
 const isRefusalOfThisGeneration = (o: Observed, refusal: ResizeRefusal | undefined): refusal is ResizeRefusal =>
   refusal !== undefined && refusal.generation === o.cluster.metadata?.generation;
 
-/** Whether the refusal comes from a ResourceQuota or a LimitRange. They refuse a new Pod too, so a restart would only take the member away. */
+/**
+ * Whether the refusal comes from a ResourceQuota or a LimitRange. They refuse a new Pod too, so a restart would only
+ * take the member away.
+ */
 const refusesNewPods = ({ message }: ResizeRefusal): boolean =>
   /exceeded quota|(usage|ratio) per (Container|Pod) is/.test(message);
 
-/** Whether a ResourceQuota or a LimitRange has refused this resize recently. The operator does not see when a quota changes, so it asks again. */
+/**
+ * Whether a ResourceQuota or a LimitRange has refused this resize recently. The operator does not see when a quota
+ * changes, so it asks again.
+ */
 const isRecentlyOverQuota = (o: Observed, refusal: ResizeRefusal | undefined): boolean =>
   isRefusalOfThisGeneration(o, refusal) && refusesNewPods(refusal) && Math.abs(o.now - refusal.at) < quotaRetryMs;
 
@@ -155,8 +171,8 @@ function kubernetesObstacle(o: Observed, facts: ResourceFacts, { amounts }: Resi
 }
 
 /**
- * Why data in memory prevents this resize. With data in memory, GOMEMLIMIT is a number in the Pod: after each kill, etcd would start with the higher limit
- * again. And the kubelet makes the volume no larger than the first limit.
+ * Why data in memory prevents this resize. With data in memory, GOMEMLIMIT is a number in the Pod: after each kill,
+ * etcd would start with the higher limit again. And the kubelet makes the volume no larger than the first limit.
  */
 function memoryStorageObstacle(
   o: Observed,
@@ -170,8 +186,9 @@ function memoryStorageObstacle(
 }
 
 /**
- * Why a lower memory limit in place risks an OOM kill. Until it restarts, Go lets the heap double as if the old limit held. Writes load all members alike,
- * so the kernel would kill them together. A restarted member collects its garbage in time.
+ * Why a lower memory limit in place risks an OOM kill. Until it restarts, Go lets the heap double as if the old limit
+ * held. Writes load all members alike, so the kernel would kill them together. A restarted member collects its garbage
+ * in time.
  */
 function oomRiskReason(o: Observed, m: ObservedMember, { lowersMemory, amounts }: Resize): string | undefined {
   if (!lowersMemory) return undefined;
@@ -187,7 +204,10 @@ function oomRiskReason(o: Observed, m: ObservedMember, { lowersMemory, amounts }
 const wasKilledAfterResize = ({ pod }: ObservedMember): boolean =>
   pod?.resources?.resized !== undefined && pod.container.end?.code === sigkillExitCode && !hasOldGoLimit(pod);
 
-/** Whether etcd has an outdated GOMEMLIMIT: its container has run since before its memory limit changed. Go reads GOMEMLIMIT once, when etcd starts. */
+/**
+ * Whether etcd has an outdated GOMEMLIMIT: its container has run since before its memory limit changed. Go reads
+ * GOMEMLIMIT once, when etcd starts.
+ */
 export const hasOldGoLimit = (pod: ObservedMember['pod']): boolean =>
   pod?.resources?.resized !== undefined && pod.resources.resized.container === pod.containerID;
 
@@ -201,7 +221,10 @@ function resizeGivenUpReason({ now }: Observed, { open, unfinished }: ResourceFa
     : `the resize did not end in 2 minutes${formatKubeletReason(unfinished)}`;
 }
 
-/** The kubelet's reason for a pending in-place resize, for a message: ` (Deferred: Node didn't have enough resource)`, or nothing. */
+/**
+ * The kubelet's reason for a pending in-place resize, for a message: ` (Deferred: Node didn't have enough resource)`,
+ * or nothing.
+ */
 export function formatKubeletReason(unfinished: ResourceFacts['unfinished']): string {
   const parts = [unfinished?.reason ?? '', unfinished?.message ?? ''].filter((each) => each !== '');
   return parts.length === 0 ? '' : ` (${parts.join(': ')})`;

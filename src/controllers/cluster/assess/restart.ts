@@ -1,5 +1,5 @@
-// A restart without a change of the spec: each Pod that is older than the request is replaced. EtcdOperations ask for it,
-// and the switch to authentication. So the creation time of a Pod is all that the operator has to remember.
+// A restart without a change of the spec: each Pod that is older than the request is replaced. EtcdOperations ask for
+// it, and the switch to authentication. So the creation time of a Pod is all that the operator has to remember.
 // Or a member gives space back to its disk. Pure.
 // Why nothing else is remembered: docs/decisions/0010-operations-and-windows.md
 import { defragmentsAtStart } from '../../../etcd/arguments.ts';
@@ -28,15 +28,15 @@ export const isRestartRequested = (o: RestartInputs, m: ObservedMember): boolean
   isVoter(m) && m.pod?.createdAt !== undefined && !isCreatedAfter(m.pod.createdAt, restartRequestedAt(o));
 
 /**
- * The time of the latest Restart operation, or of the switch to authentication. Watches that were open before authentication was turned on have no user,
- * and see all keys until their member restarts.
+ * The time of the latest Restart operation, or of the switch to authentication. Watches that were open before
+ * authentication was turned on have no user, and see all keys until their member restarts.
  */
 const restartRequestedAt = (o: RestartInputs): number =>
   Math.max(o.restart?.at ?? 0, (isAuthOn(o) ? o.authNotes?.switchedAt : undefined) ?? 0);
 
 /**
- * Whether the policy calls for a defragmentation of this voter. Only while changes are allowed. A full database does not wait for that: see
- * rules/safety/space.ts.
+ * Whether the policy calls for a defragmentation of this voter. Only while changes are allowed. A full database does
+ * not wait for that: see rules/safety/space.ts.
  */
 export const isDefragmentationDue = (o: RestartInputs, m: ObservedMember): boolean =>
   isVoter(m) &&
@@ -47,8 +47,9 @@ export const isDefragmentationDue = (o: RestartInputs, m: ObservedMember): boole
   windowClosedNow(o) === undefined;
 
 /**
- * Whether the member is defragmented by a restart, and not online. Clients move to other members within a moment, and the member defragments before it
- * serves again. While it runs, they would wait for the whole time. Not possible where no other member can take over, and with 3.4.
+ * Whether the member is defragmented by a restart, and not online. Clients move to other members within a moment, and
+ * the member defragments before it serves again. While it runs, they would wait for the whole time. Not possible where
+ * no other member can take over, and with 3.4.
  */
 export const defragmentsByRestart = (o: RestartInputs, m: ObservedMember): boolean =>
   failuresTolerated(voterCount(o), voterCount(o)) > 0 &&

@@ -1,4 +1,5 @@
-// What the PVCs and Pods of an earlier cluster are good for: originals can be adopted, copies only recovered from. Pure.
+// What the PVCs and Pods of an earlier cluster are good for: originals can be adopted, copies only recovered from.
+// Pure.
 import { hasSuspectData } from '../observed/latch.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { RetainedObject } from '../observed/retained.ts';

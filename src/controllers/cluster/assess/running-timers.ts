@@ -29,7 +29,8 @@ import { incidentTimers } from './degraded/incidents.ts';
 
 /**
  * The timers that run in this observation, each for a state such as a voter being down.
- * Without quorum or while paused, none runs that leads to a member's replacement: then a member can be down because all members are.
+ * Without quorum or while paused, none runs that leads to a member's replacement: then a member can be down because all
+ * members are.
  */
 export function runningTimers(o: Observed): readonly Timer[] {
   if (!o.membership.known)
@@ -60,16 +61,19 @@ export function runningTimers(o: Observed): readonly Timer[] {
 const isReadyButRefusing = ({ pod, answer }: ObservedMember): boolean =>
   pod?.containersReady === true && !answer.reachable && answer.refused === true;
 
-// What a new operator process continues: the timers of clusters with a member that is down or stuck. Otherwise `recovery.replaceAfter` would
-// begin again at each upgrade of the operator. The text has durations, because two processes have two clocks.
-// A time in the status would not do: it stays while no operator sees the member. After a crash there is no note, and the time begins again.
+// What a new operator process continues: the timers of clusters with a member that is down or stuck. Otherwise
+// `recovery.replaceAfter` would begin again at each upgrade of the operator. The text has durations, because two
+// processes have two clocks.
+// A time in the status would not do: it stays while no operator sees the member. After a crash there is no note, and
+// the time begins again.
 
 /** By cluster (`namespace/name`): for how many seconds each timer has lasted. */
 type TimerDurations = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 /**
- * Serializes the running timers of clusters with a failing member as JSON, so that the next operator process continues them.
- * `observations`: the last one of each cluster. Undefined if there is nothing to continue, or the text is too long.
+ * Serializes the running timers of clusters with a failing member as JSON, so that the next operator process continues
+ * them. `observations`: the last one of each cluster. Undefined if there is nothing to continue, or the text is too
+ * long.
  */
 export function serializeTimers(
   observations: ReadonlyMap<string, EarlierObservation>,
@@ -83,7 +87,10 @@ export function serializeTimers(
   return note.length > maxNoteLength ? undefined : note;
 }
 
-/** Parses the timers that the previous operator process has handed over, into observations as if this process had made them now. */
+/**
+ * Parses the timers that the previous operator process has handed over, into observations as if this process had made
+ * them now.
+ */
 export function parseTimerNote(note: string | undefined, now: number): ReadonlyMap<string, EarlierObservation> {
   const clusters = Object.entries(parseJsonAs(note, isTimerDurations) ?? {});
   return new Map(
@@ -92,8 +99,8 @@ export function parseTimerNote(note: string | undefined, now: number): ReadonlyM
 }
 
 /**
- * Only observations up to this age are handed over. Longer than the time between two observations. After an older observation, a member has possibly
- * worked.
+ * Only observations up to this age are handed over. Longer than the time between two observations. After an older
+ * observation, a member has possibly worked.
  */
 const maxObservationAgeMs = 15_000;
 
@@ -111,6 +118,9 @@ const toDurations = ({ now, since }: EarlierObservation): TimerDurations[string]
 const toStartTimes = (timers: TimerDurations[string], now: number): Timers =>
   Object.fromEntries(Object.entries(timers).map(([timer, seconds]) => [timer, now - seconds * 1000]));
 
-/** Type guard for the timer durations in a parsed handover note. Another version of the operator has possibly written something else. */
+/**
+ * Type guard for the timer durations in a parsed handover note. Another version of the operator has possibly written
+ * something else.
+ */
 const isTimerDurations = (value: object): value is TimerDurations =>
   Object.values(value).every((timers) => Object.values(Object(timers)).every((seconds) => typeof seconds === 'number'));

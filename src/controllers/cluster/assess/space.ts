@@ -1,5 +1,5 @@
-// How full the databases are, and what a defragmentation gives back. etcd counts the file, not what is in use: free pages
-// are used again, but the file never shrinks by itself. Pure.
+// How full the databases are, and what a defragmentation gives back. etcd counts the file, not what is in use: free
+// pages are used again, but the file never shrinks by itself. Pure.
 import { maxQuotaBytes, roundUpVolumeSize, volumeForQuota } from '../../../etcd/arguments.ts';
 import { formatExactBytes, wholeQuantity } from '../../../values/quantity.ts';
 import { formatList } from '../../../values/sentence.ts';
@@ -15,7 +15,10 @@ import { databaseReadAllowanceMs } from '../../../etcd/read-allowance.ts';
 export const isDefragmenting = ({ answer }: ObservedMember): boolean =>
   !answer.reachable && answer.defragmenting === true;
 
-/** The size of the database file and of what is in use, as fractions of the quota. Undefined where the member does not answer. */
+/**
+ * The size of the database file and of what is in use, as fractions of the quota. Undefined where the member does not
+ * answer.
+ */
 function quotaFractionsOf(m: ObservedMember): { readonly file: number; readonly used: number } | undefined {
   const { quota, dbSize, dbSizeInUse }: Partial<ReachableMemberAnswer> = reachableAnswerOf(m) ?? {};
   if (quota === undefined || dbSize === undefined || dbSizeInUse === undefined) return undefined;
@@ -28,7 +31,10 @@ const headroomThreshold = 0.9;
 /** Whether the database file of the member is below 90 % of the backend quota. False if that is unknown. */
 export const hasQuotaHeadroom = (m: ObservedMember): boolean => (quotaFractionsOf(m)?.file ?? 1) < headroomThreshold;
 
-/** Whether a member's database would have no room below its quota even after a defragmentation. The file is always a little larger than what it holds. */
+/**
+ * Whether a member's database would have no room below its quota even after a defragmentation. The file is always a
+ * little larger than what it holds.
+ */
 export const isFullAfterDefragmentation = (o: SpaceInputs, m: ObservedMember): boolean =>
   liveDataBytes(o) > (headroomThreshold - 0.02) * (reachableAnswerOf(m)?.quota ?? Number.NEGATIVE_INFINITY);
 
@@ -42,7 +48,10 @@ export const largestDatabaseBytes = ({ members }: SpaceInputs): number =>
 /** How much longer a member can need to read its whole database once. Zero below 1 GiB. */
 export const readAllowanceMs = (o: SpaceInputs): number => databaseReadAllowanceMs(largestDatabaseBytes(o));
 
-/** The bytes in use. All voters have the same data, so the smallest number is right: etcd counts pages that a compaction has freed only after a later write. */
+/**
+ * The bytes in use. All voters have the same data, so the smallest number is right: etcd counts pages that a compaction
+ * has freed only after a later write.
+ */
 export function liveDataBytes({ members }: SpaceInputs): number {
   const sizes = members.filter((m) => isVoter(m) && isHealthy(m)).map((m) => reachableAnswerOf(m)?.dbSizeInUse ?? 0);
   return sizes.length === 0 ? 0 : Math.min(...sizes);
@@ -60,7 +69,10 @@ function reclaimableBytes(m: ObservedMember): number | undefined {
   return answer && answer.dbSize - answer.dbSizeInUse;
 }
 
-/** Whether a member's database file is nearly full or more than half empty, and enough time has passed since its last start or defragmentation. */
+/**
+ * Whether a member's database file is nearly full or more than half empty, and enough time has passed since its last
+ * start or defragmentation.
+ */
 export function isWorthDefragmenting(o: Pick<Observed, 'cluster' | 'now'>, m: ObservedMember): boolean {
   const { file, used } = quotaFractionsOf(m) ?? { file: 0, used: 0 };
   const restMs = isNearlyFull(m) ? hourMs : 7 * 24 * hourMs;
@@ -73,11 +85,17 @@ export function isWorthDefragmenting(o: Pick<Observed, 'cluster' | 'now'>, m: Ob
 
 const hourMs = 3_600_000;
 
-/** When the member last started or was defragmented. Each start is a chance to defragment. If it did not help, another start does not help either. */
+/**
+ * When the member last started or was defragmented. Each start is a chance to defragment. If it did not help, another
+ * start does not help either.
+ */
 const lastDefragmentationChanceAt = ({ pod, latch }: ObservedMember): number =>
   Math.max(pod?.createdAt ?? 0, latch.defragmented === undefined ? 0 : parseTimeMs(latch.defragmented));
 
-/** The storage size and backend quota that the spec would have to ask for, so that the data fills two thirds of the quota. */
+/**
+ * The storage size and backend quota that the spec would have to ask for, so that the data fills two thirds of the
+ * quota.
+ */
 export interface NeededSpace {
   readonly storageSize: string;
   /** Absent where the quota follows from the size of the volume. */
@@ -85,8 +103,8 @@ export interface NeededSpace {
 }
 
 /**
- * The storage size and quota that the data needs. Undefined while the data fits what the spec asks for. While it does not, the size never falls: the data
- * changes all the time, and the status would follow it.
+ * The storage size and quota that the data needs. Undefined while the data fits what the spec asks for. While it does
+ * not, the size never falls: the data changes all the time, and the status would follow it.
  */
 export function neededSpace(o: Observed): NeededSpace | undefined {
   const { spec, status } = o.cluster;

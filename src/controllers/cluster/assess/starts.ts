@@ -22,22 +22,28 @@ export function isColdStart(o: Observed, m: ObservedMember): boolean {
   return others.length > 0 && others.filter(isRunning).length < minQuorumSize(all) && !all.some(hasOtherData);
 }
 
-/** The quorum size of these voters without those that the operator was about to remove: etcd has possibly removed them already. */
+/**
+ * The quorum size of these voters without those that the operator was about to remove: etcd has possibly removed them
+ * already.
+ */
 const minQuorumSize = (members: readonly ObservedMember[]): number =>
   quorumSize(members.filter(({ latch }) => latch.removed === undefined).length);
 
 /**
- * Whether the container runs, and the Pod is not terminating. A terminating leader tries for up to 7 s to move leadership to the others, which have ended
- * already.
+ * Whether the container runs, and the Pod is not terminating. A terminating leader tries for up to 7 s to move
+ * leadership to the others, which have ended already.
  */
 const isRunning = ({ pod }: ObservedMember): boolean => pod?.container.state === 'running' && !pod.deleting;
 
-/** Whether the member's data possibly differs from that of the others, by the annotation on its PVC or by etcd's corruption check at boot. */
+/**
+ * Whether the member's data possibly differs from that of the others, by the annotation on its PVC or by etcd's
+ * corruption check at boot.
+ */
 export const hasOtherData = (m: ObservedMember): boolean => hasSuspectData(m.latch) || hasFailedBootCheck(m);
 
 /**
- * Whether etcd's corruption check at boot has found other data on this member, and the operator has not noted that yet. The kubelet reports the last end also
- * after a restart.
+ * Whether etcd's corruption check at boot has found other data on this member, and the operator has not noted that yet.
+ * The kubelet reports the last end also after a restart.
  */
 export const hasFailedBootCheck = ({ pod, latch }: ObservedMember): boolean =>
   pod?.container.end?.cause === 'DataDiffers' &&

@@ -12,8 +12,8 @@ import { hasStarted, isFormerMember } from './identity.ts';
 import { reachableAnswerOf, isOnDeadNode, presumedVoters } from './members.ts';
 
 /**
- * After a loss of quorum, sorts the members by their data into survivors, unavailable (`away`) and lost. If all are lost, adds an old PVC with data, if any.
- * How long a member has been down changes nothing.
+ * After a loss of quorum, sorts the members by their data into survivors, unavailable (`away`) and lost. If all are
+ * lost, adds an old PVC with data, if any. How long a member has been down changes nothing.
  */
 export function dataLeft(o: Observed): SurvivingData {
   const left = { ...dataLeftOnMembers(o), ...(isLeaderless(o) ? { leaderless: true } : {}) };
@@ -22,19 +22,25 @@ export function dataLeft(o: Observed): SurvivingData {
     : withoutUndefined({ ...left, oldPVC: lastSurvivorClaim(o) });
 }
 
-/** Whether a survivor of a quorum loss has a higher raft index than the status recorded. Then a quorum has worked since, possibly while no operator ran. */
+/**
+ * Whether a survivor of a quorum loss has a higher raft index than the status recorded. Then a quorum has worked since,
+ * possibly while no operator ran.
+ */
 export function hasNewWrites({ cluster, members }: Observed): boolean {
   return (cluster.status?.quorumLoss?.survivors ?? []).some(({ name, lastIndex = Infinity }) =>
     members.some((m) => m.name === name && (reachableAnswerOf(m)?.raftIndex ?? 0) > lastIndex),
   );
 }
 
-/** After so long without a leader, the cluster counts as leaderless. An election takes about a second, and a slow one some seconds. */
+/**
+ * After so long without a leader, the cluster counts as leaderless. An election takes about a second, and a slow one
+ * some seconds.
+ */
 const maxElectionMs = 60_000;
 
 /**
- * Whether a majority has waited too long for a leader. The members run, but cannot connect to each other. Or etcd waits for voters that the operator does
- * not know.
+ * Whether a majority has waited too long for a leader. The members run, but cannot connect to each other. Or etcd waits
+ * for voters that the operator does not know.
  */
 export function isLeaderless(o: Observed): boolean {
   const { plan, quorumLoss } = o.cluster.status ?? {};
@@ -48,13 +54,19 @@ export function isLeaderless(o: Observed): boolean {
 export const awaitsLeader = ({ answer }: ObservedMember): boolean =>
   answer.reachable ? answer.leader === undefined : answer.leaderless === true;
 
-/** The old PVC with the newest data: one of an abandoned recovery, or the one that the last recovery has copied. Both stay until a person deletes them. */
+/**
+ * The old PVC with the newest data: one of an abandoned recovery, or the one that the last recovery has copied. Both
+ * stay until a person deletes them.
+ */
 function lastSurvivorClaim(o: Observed): string | undefined {
   const survivor = o.cluster.status?.recoveries?.at(-1)?.survivor;
   return claimOfAbandonedRecovery(o) ?? usableOldClaims(o).find(({ name }) => name === survivor)?.name;
 }
 
-/** After an abandoned restore or recovery: the PVC of a stopped member of this very etcd cluster, with the longest log as far as that is known. */
+/**
+ * After an abandoned restore or recovery: the PVC of a stopped member of this very etcd cluster, with the longest log
+ * as far as that is known.
+ */
 export function claimOfAbandonedRecovery(o: Observed): string | undefined {
   const id = o.cluster.status?.clusterID;
   const own = usableOldClaims(o).filter(
@@ -75,7 +87,10 @@ export const noLogEntry = '0/0';
 const usableOldClaims = ({ retained }: Observed): Observed['retained'] =>
   retained.filter(({ kind, deleting, volumeLost }) => kind === 'Claim' && !deleting && volumeLost !== true);
 
-/** After a loss of quorum: which voters still have data, are unavailable, or have lost it. Falls back to learners if all voters are lost. */
+/**
+ * After a loss of quorum: which voters still have data, are unavailable, or have lost it. Falls back to learners if all
+ * voters are lost.
+ */
 function dataLeftOnMembers(o: Observed): SurvivingData {
   const voters = presumedVoters(o);
   const left = groupByDataState(o, voters);
@@ -92,7 +107,9 @@ function groupByDataState(o: Observed, members: readonly ObservedMember[]): Surv
   return { survivors: namesOf('survivors'), away: namesOf('away'), lost: namesOf('lost') };
 }
 
-/** Whether the data of a member can be read after a loss of quorum (`survivors`), is unavailable (`away`), or is `lost`. */
+/**
+ * Whether the data of a member can be read after a loss of quorum (`survivors`), is unavailable (`away`), or is `lost`.
+ */
 function dataStateOf(o: Observed, m: ObservedMember): keyof SurvivingData {
   if (possiblyRuns(o, m)) return 'away';
   if (dataLossReason(o, m) !== undefined) return m.volumeLeft === undefined ? 'lost' : 'away';
@@ -100,15 +117,18 @@ function dataStateOf(o: Observed, m: ObservedMember): keyof SurvivingData {
 }
 
 /**
- * Whether an unreachable member on a node that is not ready could still run. No kubelet confirms that its process has ended. Behind a broken network, such
- * members can still serve clients.
+ * Whether an unreachable member on a node that is not ready could still run. No kubelet confirms that its process has
+ * ended. Behind a broken network, such members can still serve clients.
  */
 export function possiblyRuns({ nodes }: Observed, { pod, answer }: ObservedMember): boolean {
   const node = nodes[pod?.node ?? ''];
   return node !== undefined && !answer.reachable && !node.ready && !node.gone && node.outOfService !== true;
 }
 
-/** Whether a Pod can mount the member's volume: its node works, and its PVC is not being deleted. Such a PVC disappears with its Pod, and its data too. */
+/**
+ * Whether a Pod can mount the member's volume: its node works, and its PVC is not being deleted. Such a PVC disappears
+ * with its Pod, and its data too.
+ */
 const isVolumeReadable = (o: Observed, m: ObservedMember): boolean =>
   m.claim?.deleting === false && m.pod?.node !== undefined && !isOnDeadNode(o, m);
 
@@ -124,8 +144,9 @@ export const usableSurvivors = (
   );
 
 /**
- * The old member whose data a recovered cluster gets: the one with the longest log. Undefined if the data comes from elsewhere. `copiedEntry`: the end
- * of the log that was copied. If no PVC has that much, the source is one that was deleted since.
+ * The old member whose data a recovered cluster gets: the one with the longest log. Undefined if the data comes from
+ * elsewhere. `copiedEntry`: the end of the log that was copied. If no PVC has that much, the source is one that was
+ * deleted since.
  */
 export function survivorOf(
   { members, retained }: Pick<Observed, 'members' | 'retained'>,
@@ -160,6 +181,9 @@ export function hasTooFewSurvivors(
   return survivors.filter((name) => !unreadable.includes(name)).length < minSurvivors;
 }
 
-/** The PVC that a recovery copies from, if somebody has deleted it. It lasts only as long as the Pod that has it, and no other Pod can mount it. */
+/**
+ * The PVC that a recovery copies from, if somebody has deleted it. It lasts only as long as the Pod that has it, and no
+ * other Pod can mount it.
+ */
 export const deletedSourceClaim = (o: Observed, record: BootstrapStatus): string | undefined =>
   o.retained.find(({ kind, name, deleting }) => kind === 'Claim' && deleting && name === survivorOf(o, record))?.name;

@@ -40,7 +40,10 @@ export const refusingTimer = (m: ObservedMember): Timer => `refusing ${m.name}`;
 export const stuckTimer = (m: ObservedMember): Timer => `stuck ${listedMemberID(m)}`;
 /** The key of the timer that runs while a new member has joined, and serves no clients. */
 export const silentTimer = (m: ObservedMember): Timer => `silent ${listedMemberID(m)}`;
-/** The key of the timer that runs as long as the raft log does not grow while a learner is silent. Restarts with each new index. */
+/**
+ * The key of the timer that runs as long as the raft log does not grow while a learner is silent. Restarts with each
+ * new index.
+ */
 export const quietTimer = (m: ObservedMember, raftIndex: number): Timer =>
   `quiet ${listedMemberID(m)} ${String(raftIndex)}`;
 /** The key of the timer that runs while a member that etcd does not know yet is on a node that is down. */

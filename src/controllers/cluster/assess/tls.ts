@@ -1,6 +1,6 @@
 // Which step of TLS a member takes next. Members go from http to https, and back, in two rolling restarts. Pure.
-// Danger avoided: members that cannot talk to each other. A member with https accepts only members with certificates. So a member takes a step
-// only when all others are at most one step behind.
+// Danger avoided: members that cannot talk to each other. A member with https accepts only members with certificates.
+// So a member takes a step only when all others are at most one step behind.
 // Why one step at a time: docs/decisions/0015-certificates.md
 import { clientModes, peerModes, peerScheme, type MemberTLS } from '../../../etcd/tls-arguments.ts';
 import { isAuthOn } from './auth/auth.ts';
@@ -12,7 +12,10 @@ import { areFirstMembersFinal, isFormerMember } from './identity.ts';
 /** The fields of an observation that decide the next TLS modes of a member. */
 type TLSInputs = Pick<Observed, 'cluster' | 'members' | 'membership' | 'certificates' | 'auth'>;
 
-/** The peer and client TLS modes that the members change to. With authentication, members keep https: the certificate of the operator is its user. */
+/**
+ * The peer and client TLS modes that the members change to. With authentication, members keep https: the certificate of
+ * the operator is its user.
+ */
 export function targetTLS(o: Pick<TLSInputs, 'cluster' | 'members' | 'auth'>): MemberTLS {
   const wanted = wantedTLS(o.cluster.spec);
   const isNeeded = isAuthOn(o) && o.members.some((m) => currentTLS(m).client !== 'Off');
@@ -38,11 +41,16 @@ const hasAuthority = (certificates: TLSInputs['certificates'], side: keyof Autho
 export const currentTLS = ({ pod, latch }: ObservedMember): MemberTLS =>
   pod === undefined ? notedTLS(latch) : (pod.tls ?? noTLS);
 
-/** How these members use TLS. One that has lost both Pod and PVC is left out: it has no notes, and would look like a member without TLS. */
+/**
+ * How these members use TLS. One that has lost both Pod and PVC is left out: it has no notes, and would look like a
+ * member without TLS.
+ */
 const knownTLSOf = (members: readonly ObservedMember[]): readonly MemberTLS[] =>
   members.filter(({ pod, claim }) => (pod ?? claim) !== undefined).map(currentTLS);
 
-/** The TLS modes of the members, for the status. After the loss of all members: the target, which the restored one gets. */
+/**
+ * The TLS modes of the members, for the status. After the loss of all members: the target, which the restored one gets.
+ */
 export function tlsInEffect(o: TLSInputs): readonly MemberTLS[] {
   const known = knownTLSOf(o.members.filter((m) => !isFormerMember(o, m)));
   return known.length === 0 && areFirstMembersFinal(o) ? [targetTLS(o)] : known;
@@ -55,7 +63,10 @@ export const tlsOfNewMember = (o: TLSInputs): MemberTLS =>
     o.members.filter((m) => (o.membership.known ? isVoter(m) : !isUnknownToEtcd(m) && !isFormerMember(o, m))),
   );
 
-/** How the next Pod of this member uses TLS. Without a membership list nothing changes: members must find each other as before. */
+/**
+ * How the next Pod of this member uses TLS. Without a membership list nothing changes: members must find each other as
+ * before.
+ */
 export function nextTLS(o: TLSInputs, m: ObservedMember): MemberTLS {
   const noted = notedTLS(m.latch);
   if (m.listed === undefined) return isUnknownToEtcd(m) ? tlsOfNewMember(o) : noted;
@@ -99,7 +110,10 @@ function nearestCompatibleMode<M>(modes: readonly M[], wanted: M, others: readon
 /** Whether the scheme of the member's peer URL in the membership list is the one that it listens with. */
 export const listensAtListedURL = (m: ObservedMember): boolean => isListedWithSchemeOf(m, currentTLS(m));
 
-/** Whether the member listens with the scheme of its listed peer URL, also after its Pod is lost: the next Pod listens as the PVC says. */
+/**
+ * Whether the member listens with the scheme of its listed peer URL, also after its Pod is lost: the next Pod listens
+ * as the PVC says.
+ */
 const staysAtListedURL = (m: ObservedMember): boolean =>
   listensAtListedURL(m) && isListedWithSchemeOf(m, notedTLS(m.latch));
 
@@ -107,7 +121,10 @@ const staysAtListedURL = (m: ObservedMember): boolean =>
 const isListedWithSchemeOf = ({ listed }: ObservedMember, tls: MemberTLS): boolean =>
   listed === undefined || listed.peerURLs.every((url) => url.startsWith(peerScheme(tls)));
 
-/** The TLS modes with the hash of the CAs that the next Pod trusts. While these are unknown, those of the current Pod. Undefined without TLS. */
+/**
+ * The TLS modes with the hash of the CAs that the next Pod trusts. While these are unknown, those of the current Pod.
+ * Undefined without TLS.
+ */
 export function podTLS(o: Pick<TLSInputs, 'certificates'>, tls: MemberTLS, m?: ObservedMember): PodTLS | undefined {
   if (!usesTLS(tls)) return undefined;
   const { certificates } = o;

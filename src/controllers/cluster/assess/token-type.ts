@@ -1,5 +1,6 @@
 // Keeps all members on one type of auth token. The type changes only while no member runs. Pure.
-// Danger avoided: after a login at a member with JWT, members with simple tokens accept a token that is only a dot and a raft index.
+// Danger avoided: after a login at a member with JWT, members with simple tokens accept a token that is only a dot and
+// a raft index.
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { normalizeArgumentName } from '../../../etcd/denied-arguments.ts';
 import { parseLastGoodSpec } from '../observed/last-good-spec.ts';
@@ -16,7 +17,10 @@ export const authTokenOf = ({ etcd }: Pick<EtcdClusterSpec, 'etcd'>): string =>
 /** The token type (`simple` or `jwt`) in a value of etcd's flag `auth-token`, without its options. */
 export const authTokenTypeOf = (authToken: string): string => authToken.replace(/,.*/s, '');
 
-/** The `auth-token` of the members, if the spec asks for another type. A rollout that an earlier release has begun goes on. */
+/**
+ * The `auth-token` of the members, if the spec asks for another type. A rollout that an earlier release has begun goes
+ * on.
+ */
 export function pinnedAuthToken(o: Observed): string | undefined {
   const wanted = authTokenTypeOf(authTokenOf(o.cluster.spec));
   const running = o.members.flatMap(({ pod }) => (pod === undefined ? [] : (pod.authToken ?? 'simple')));
@@ -24,8 +28,8 @@ export function pinnedAuthToken(o: Observed): string | undefined {
 }
 
 /**
- * Whether a rollout could run members with different auth token types together. Not if the only member restarts. Nor if the Pods cannot start, as with a wrong
- * key: an edit must correct that.
+ * Whether a rollout could run members with different auth token types together. Not if the only member restarts. Nor if
+ * the Pods cannot start, as with a wrong key: an edit must correct that.
  */
 function canTokenTypesMix(o: Observed): boolean {
   const { size, rollout } = o.cluster.spec;

@@ -1,5 +1,6 @@
-// The trial (canary) of a changed spec. One member gets the spec first. Until a member runs with it, new Pods of the others follow the
-// last spec with which all members ran, also after the first member was replaced. An edit of the spec ends the trial. Pure.
+// The trial (canary) of a changed spec. One member gets the spec first. Until a member runs with it, new Pods of the
+// others follow the last spec with which all members ran, also after the first member was replaced. An edit of the spec
+// ends the trial. Pure.
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { hash } from '../../../values/hash.ts';
 import { memoizeByObject } from '../../../values/memo.ts';
@@ -22,7 +23,10 @@ import { specProblems } from './wanted.ts';
 /** `status.trial`: the canary member that gets a changed spec first, and the hash of that spec. */
 type Trial = NonNullable<EtcdClusterStatus['trial']>;
 
-/** The canary rollout of a changed spec that is in progress. Undefined: no member tries the spec, or the spec is known to work. */
+/**
+ * The canary rollout of a changed spec that is in progress. Undefined: no member tries the spec, or the spec is known
+ * to work.
+ */
 export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) => {
   const { clusterID, trial } = o.cluster.status ?? {};
   // Other data replaces that of the whole cluster, so the spec is not why the member left.
@@ -35,12 +39,15 @@ export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) =
     : trial;
 });
 
-/** Whether the member is healthy, and not about to restart. Also if the restart was refused, or if a part of the change comes later. */
+/**
+ * Whether the member is healthy, and not about to restart. Also if the restart was refused, or if a part of the change
+ * comes later.
+ */
 const isBack = (m: ObservedMember): boolean => isHealthy(m) && m.pod?.deleting === false && m.pod.changing !== true;
 
 /**
- * Whether a canary member is down for another cause than the new spec: it lost its node or its volume, or the cluster became smaller. That says nothing about
- * the spec.
+ * Whether a canary member is down for another cause than the new spec: it lost its node or its volume, or the cluster
+ * became smaller. That says nothing about the spec.
  */
 const hasOtherCause = (o: Observed, m: ObservedMember): boolean =>
   isOnDeadNode(o, m) || listedDataLossReason(o, m) !== undefined || m.latch.removed === 'Scaled';
@@ -59,7 +66,10 @@ const awaitsCrashingPeers = (o: Observed, m: ObservedMember): boolean =>
 /** Whether a healthy voter runs with the current spec, which proves that the spec works. */
 const isSpecProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) && isHealthy(m) && !isOutdated(o, m));
 
-/** The canary state (`status.trial`) after this member gets the changed spec. A member that did not work before proves nothing. */
+/**
+ * The canary state (`status.trial`) after this member gets the changed spec. A member that did not work before proves
+ * nothing.
+ */
 export function nextTrial(o: Observed, restarting: string | undefined): Trial | undefined {
   const member = o.members.find((m) => m.name === restarting && isHealthy(m) && isBehindSpec(o, m));
   const isFirst = member !== undefined && !isSpecProven(o);
@@ -67,17 +77,26 @@ export function nextTrial(o: Observed, restarting: string | undefined): Trial | 
   return trialOf(o) ?? (trying && { member: trying.name, specHash: specHashOf(o) });
 }
 
-/** A voter that got the new spec first and does not start. Its Pod was lost before the rollout came, for example outside maintenance windows. */
+/**
+ * A voter that got the new spec first and does not start. Its Pod was lost before the rollout came, for example outside
+ * maintenance windows.
+ */
 const voterFailingOnSpec = (o: Observed): ObservedMember | undefined =>
   isSpecProven(o) ? undefined : o.members.find((m) => isVoter(m) && isBlamedOnSpec(o, m) && specFailsToStart(o, m));
 
-/** A member that lost its Pod before the rollout came, and whose Pod with the changed spec is refused. Unless it counts as the canary, others stay down too. */
+/**
+ * A member that lost its Pod before the rollout came, and whose Pod with the changed spec is refused. Unless it counts
+ * as the canary, others stay down too.
+ */
 function memberWithRefusedPod(o: Observed): ObservedMember | undefined {
   if (o.refused?.plan !== 'CreatingPods' || isSpecProven(o) || changedFields(o).length === 0) return undefined;
   return o.members.find((m) => m.pod === undefined && hasStarted(m) && mayHavePod(o, m));
 }
 
-/** The hash of all in the cluster's spec that Pods are made from. It identifies the spec that a canary member tries in a rollout. */
+/**
+ * The hash of all in the cluster's spec that Pods are made from. It identifies the spec that a canary member tries in a
+ * rollout.
+ */
 export function specHashOf(o: Observed): string {
   const { spec } = o.cluster;
   const version = spec.version ?? latchedVersion(o) ?? o.settings.defaultVersion;
@@ -116,7 +135,10 @@ function changedFields(o: Observed): readonly string[] {
   return podSpecFields.filter((field) => hash(now[field] ?? {}) !== hash(last[field] ?? {}));
 }
 
-/** The next `status.lastSettings`. What Pods are made of, from the last spec with which all members ran. One line, so that `kubectl describe` stays short. */
+/**
+ * The next `status.lastSettings`. What Pods are made of, from the last spec with which all members ran. One line, so
+ * that `kubectl describe` stays short.
+ */
 export function serializeLastGoodSpec(o: Observed): string | undefined {
   const voters = o.members.filter(isVoter);
   const isRunning = voters.length > 0 && voters.every((m) => isHealthy(m) && !isBehindSpec(o, m));

@@ -18,7 +18,10 @@ export interface UpgradePath {
   readonly path: readonly string[];
 }
 
-/** The etcd versions that are left on the way to the spec. Undefined: every voter has the wanted version, or no path leads there. */
+/**
+ * The etcd versions that are left on the way to the spec. Undefined: every voter has the wanted version, or no path
+ * leads there.
+ */
 export const upgradePath = memoizeByObject(({ cluster: { spec }, members }: UpgradeInputs): UpgradePath | undefined => {
   const voters = members.filter(isVoter);
   const versions = [...new Set(voters.flatMap(versionsOf))].sort(compareVersionStrings);
@@ -27,19 +30,23 @@ export const upgradePath = memoizeByObject(({ cluster: { spec }, members }: Upgr
   return memoizedUpgradePath(spec, [noted.at(-1) ?? versions.at(-1), ...versions].join(' '));
 });
 
-/** The path of etcd versions that members follow now. A change of the version writes to etcd, which refuses that while a database is full. */
+/**
+ * The path of etcd versions that members follow now. A change of the version writes to etcd, which refuses that while a
+ * database is full.
+ */
 export const activeUpgradePath = (o: UpgradeInputs): UpgradePath | undefined =>
   isAlarmRaised(o, 'NOSPACE') ? undefined : upgradePath(o);
 
 /**
- * A member's recorded etcd version, and the version that it runs. They differ until the kubelet has changed the image, or if an operator stopped in between.
+ * A member's recorded etcd version, and the version that it runs. They differ until the kubelet has changed the image,
+ * or if an operator stopped in between.
  */
 export const versionsOf = ({ latch, answer }: ObservedMember): readonly string[] =>
   [latch.version, answer.reachable ? answer.version : undefined].filter((version) => version !== undefined);
 
 /**
- * The cache behind `upgradePath`: the etcd versions left on the way to the spec. `versions`: the target where the spec has no version, and then those of all
- * voters, the oldest first.
+ * The cache behind `upgradePath`: the etcd versions left on the way to the spec. `versions`: the target where the spec
+ * has no version, and then those of all voters, the oldest first.
  */
 const memoizedUpgradePath = memoizeByObjectAndKey(
   (spec: EtcdClusterSpec, versions: string): UpgradePath | undefined => {
@@ -49,7 +56,10 @@ const memoizedUpgradePath = memoizeByObjectAndKey(
   },
 );
 
-/** Whether an etcd downgrade is in progress, or some members go back from a newer minor version. No empty member can join then. */
+/**
+ * Whether an etcd downgrade is in progress, or some members go back from a newer minor version. No empty member can
+ * join then.
+ */
 export function isDowngrading(o: UpgradeInputs): boolean {
   const to = upgradePath(o)?.path[0];
   return (
@@ -57,7 +67,10 @@ export function isDowngrading(o: UpgradeInputs): boolean {
   );
 }
 
-/** The etcd version that a member is to run next: for a voter, the next on the upgrade path. Otherwise the version recorded on its PVC. */
+/**
+ * The etcd version that a member is to run next: for a voter, the next on the upgrade path. Otherwise the version
+ * recorded on its PVC.
+ */
 export const nextVersionOf = (o: UpgradeInputs, m: ObservedMember): string | undefined =>
   (isVoter(m) ? activeUpgradePath(o)?.path[0] : undefined) ?? m.latch.version;
 
@@ -86,7 +99,10 @@ export function hasNewRaftSnapshot(o: Observed, m: ObservedMember): boolean {
 /** The key under which a member's count of raft snapshots is remembered: its ID and the cluster version. */
 const snapshotKey = (m: ObservedMember): string => `${m.listed?.id ?? ''} ${clusterVersionOf(m) ?? ''}`;
 
-/** The counts of raft snapshots that the next observation compares with. A count starts at 0 when the process restarts, so the lowest one is kept. */
+/**
+ * The counts of raft snapshots that the next observation compares with. A count starts at 0 when the process restarts,
+ * so the lowest one is kept.
+ */
 export function raftSnapshotBaselines(o: Observed): Readonly<Record<string, number>> {
   const counts = voters(o).flatMap((m): [string, number][] => {
     const now = reachableAnswerOf(m)?.raftSnapshots;

@@ -1,4 +1,5 @@
-// The changes of an etcd version that need no quorum: the rollback of a member that does not start, and the undoing of that rollback. Pure.
+// The changes of an etcd version that need no quorum: the rollback of a member that does not start, and the undoing of
+// that rollback. Pure.
 // Danger avoided: a member has an older etcd than its data, and no edit of the spec brings it back.
 import { isMinorAbove, upgradePathTo } from '../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../etcd/versions.ts';
@@ -8,8 +9,9 @@ import { isRecovering } from './identity.ts';
 import { healthyVoters, reachableAnswerOf } from './members.ts';
 
 /**
- * The version that a failing member gets without quorum. Undefined: it keeps its own. It is rolled back if the spec names `status.version` again. If it
- * did run, etcd refuses to start with the earlier version, and changes no data. In a restore or recovery, `status.version` is that of the old members.
+ * The version that a failing member gets without quorum. Undefined: it keeps its own. It is rolled back if the spec
+ * names `status.version` again. If it did run, etcd refuses to start with the earlier version, and changes no data. In
+ * a restore or recovery, `status.version` is that of the old members.
  */
 export function versionWithoutQuorum(o: Observed, m: ObservedMember): string | undefined {
   const { spec, status } = o.cluster;

@@ -58,7 +58,10 @@ const nextSize = ({ capacity, requested = 0, growth }: ClaimFacts): number | und
 /** `spec.storage.size` in bytes. Zero if it is invalid. */
 const specStorageBytes = ({ storage }: EtcdClusterSpec): number => wholeQuantity(storage.size) ?? 0;
 
-/** Whether the volume is smaller than the spec asks for. False for a PVC that is not bound yet: its volume gets the requested size, or more. */
+/**
+ * Whether the volume is smaller than the spec asks for. False for a PVC that is not bound yet: its volume gets the
+ * requested size, or more.
+ */
 export const isVolumeTooSmall = (spec: EtcdClusterSpec, { phase, capacity }: ClaimFacts): boolean =>
   phase === 'Bound' && capacity !== undefined && capacity < specStorageBytes(spec);
 
@@ -66,17 +69,23 @@ export const isVolumeTooSmall = (spec: EtcdClusterSpec, { phase, capacity }: Cla
 export const isSizeRequested = (spec: EtcdClusterSpec, { requested = 0 }: ClaimFacts): boolean =>
   requested >= specStorageBytes(spec);
 
-/** Whether the file system of a member's expanded volume still has to grow, and its Pod is older than the expansion. Some drivers need a new Pod for it. */
+/**
+ * Whether the file system of a member's expanded volume still has to grow, and its Pod is older than the expansion.
+ * Some drivers need a new Pod for it.
+ */
 export const awaitsNewPod = ({ claim, pod }: ObservedMember): boolean =>
   claim?.growth?.fileSystemSince !== undefined && (pod?.createdAt ?? 0) <= claim.growth.fileSystemSince;
 
 /**
- * How long to wait for the file system to grow without a new Pod. If the driver can grow the file system of a Pod that runs, the kubelet does so within
- * two minutes.
+ * How long to wait for the file system to grow without a new Pod. If the driver can grow the file system of a Pod that
+ * runs, the kubelet does so within two minutes.
  */
 const onlineResizeTimeoutMs = 180_000;
 
-/** Whether to wait for the kubelet to grow a volume's file system without a new Pod: that wait has timed out for no member with this StorageClass. */
+/**
+ * Whether to wait for the kubelet to grow a volume's file system without a new Pod: that wait has timed out for no
+ * member with this StorageClass.
+ */
 export const awaitsKubelet = (o: Observed, m: ObservedMember): boolean =>
   awaitsNewPod(m) && !o.members.some((each) => isOfSameClass(each, m) && hasOnlineResizeTimedOut(o, each));
 
@@ -126,8 +135,8 @@ function expansionFailureReason(o: Observed, m: MemberWithClaim, has: string): s
 }
 
 /**
- * Why the StorageClass prevents the expansion. If the operator cannot read the StorageClass, it tries to grow the volume. With `updatePolicy: Replace` it
- * replaces the member instead, because that always works.
+ * Why the StorageClass prevents the expansion. If the operator cannot read the StorageClass, it tries to grow the
+ * volume. With `updatePolicy: Replace` it replaces the member instead, because that always works.
  */
 export function storageClassObstacle({ cluster: { spec }, classes }: Observed, has: string): string | undefined {
   const found = classes?.[has];
@@ -172,7 +181,10 @@ export const storageReplacementReason = (o: Observed, m: ObservedMember): string
     ? (mediumMismatchReason(o, m) ?? volumeMismatchReason(o, m) ?? misplacementReason(o, m))
     : undefined;
 
-/** Why the spec no longer allows the node of this member. The volume is perhaps bound to a node on which a new Pod is not allowed. */
+/**
+ * Why the spec no longer allows the node of this member. The volume is perhaps bound to a node on which a new Pod is
+ * not allowed.
+ */
 function misplacementReason(
   { cluster: { spec }, nodes }: Observed,
   { pod, claim }: ObservedMember,
@@ -182,7 +194,10 @@ function misplacementReason(
   return why && `its node ${pod?.node ?? ''} ${why}`;
 }
 
-/** The labels of a node, for matching against the spec. Undefined: the operator cannot read the labels that the spec names. */
+/**
+ * The labels of a node, for matching against the spec. Undefined: the operator cannot read the labels that the spec
+ * names.
+ */
 function knownNodeLabels(spec: EtcdClusterSpec, node: NodeFacts | undefined): NodeFacts['labels'] {
   if (node === undefined || node.gone) return undefined;
   return node.labels ?? (nodeLabelsInSpec(spec).length === 0 ? {} : undefined);
@@ -204,7 +219,10 @@ type Term = Raw<V1NodeSelectorTerm>;
 /** One requirement (key, operator, values) of a node selector term. */
 type Requirement = Raw<V1NodeSelectorRequirement>;
 
-/** Why `nodeSelector` or the node affinity exclude this node, as a part of a sentence. Undefined: the node is allowed, or the operator cannot tell. */
+/**
+ * Why `nodeSelector` or the node affinity exclude this node, as a part of a sentence. Undefined: the node is allowed,
+ * or the operator cannot tell.
+ */
 export function nodeMismatchReason({ pod }: EtcdClusterSpec, node: string, has: Labels): string | undefined {
   const lacking = Object.entries(pod?.nodeSelector ?? {}).find(([name, value]) => has[name] !== value);
   if (lacking !== undefined) return `lacks the label ${lacking.join('=')} of pod.nodeSelector`;
@@ -222,8 +240,8 @@ export const nodeLabelsInSpec = ({ pod }: EtcdClusterSpec): readonly string[] =>
 ];
 
 /**
- * A field of the spec's affinity that can be null or missing. The API server validates an affinity only when it creates the Pod. Until then the fields can have
- * any type.
+ * A field of the spec's affinity that can be null or missing. The API server validates an affinity only when it creates
+ * the Pod. Until then the fields can have any type.
  */
 type Unvalidated<T> = T | null | undefined;
 
@@ -237,7 +255,9 @@ function requiredTerms(pod: EtcdClusterSpec['pod']): readonly Unvalidated<Term>[
 const asRequirementList = (all: Unvalidated<readonly Requirement[]>): readonly Unvalidated<Requirement>[] =>
   Array.isArray(all) ? all : [];
 
-/** Whether a node's labels meet all requirements of a node selector term. A term without requirements matches no node. */
+/**
+ * Whether a node's labels meet all requirements of a node selector term. A term without requirements matches no node.
+ */
 function matchesTerm(term: Unvalidated<Term>, node: string, has: Labels): boolean {
   const labels = asRequirementList(term?.matchExpressions);
   const fields = asRequirementList(term?.matchFields);
@@ -248,7 +268,10 @@ function matchesTerm(term: Unvalidated<Term>, node: string, has: Labels): boolea
   );
 }
 
-/** Whether a node's labels meet one requirement of a node selector term. An unknown operator counts as met, so that no member moves because of it. */
+/**
+ * Whether a node's labels meet one requirement of a node selector term. An unknown operator counts as met, so that no
+ * member moves because of it.
+ */
 function matchesRequirement(requirement: Unvalidated<Requirement>, value: string | undefined): boolean {
   const { operator = '', values } = requirement ?? {};
   const test = selectorOperators[operator];
@@ -265,7 +288,10 @@ const selectorOperators: Readonly<Record<string, (values: readonly string[], val
   Lt: ([most], value) => isAbove(most, value),
 };
 
-/** Compares two whole numbers for the node selector operators `Gt` and `Lt`. A label that is not a whole number is neither above nor below. */
+/**
+ * Compares two whole numbers for the node selector operators `Gt` and `Lt`. A label that is not a whole number is
+ * neither above nor below.
+ */
 function isAbove(a: string | undefined, b: string | undefined): boolean {
   const [above, below] = [a, b].map((each) => (wholeNumber.test(each ?? '') ? BigInt(each ?? '') : undefined));
   return above !== undefined && below !== undefined && above > below;

@@ -1,4 +1,5 @@
-// What people ask for: the spec as far as the operator can apply it, a deletion, maintenance windows, and EtcdOperations. Pure.
+// What people ask for: the spec as far as the operator can apply it, a deletion, maintenance windows, and
+// EtcdOperations. Pure.
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import type { OperationType } from '../../../crd/schema/etcdoperation.ts';
 import { isPausedByAnnotation, retentionFinalizer } from '../../../crd/labels.ts';
@@ -32,7 +33,10 @@ function latchedVersions(o: Observed): readonly string[] {
   return [...new Set(versions)].filter((version) => version !== undefined);
 }
 
-/** The cache behind `specProblems`: validates the spec of an EtcdCluster. `latched`: versions and media. A part is empty if it is unknown. */
+/**
+ * The cache behind `specProblems`: validates the spec of an EtcdCluster. `latched`: versions and media. A part is empty
+ * if it is unknown.
+ */
 const memoizedSpecProblems = memoizeByObjectAndKey((spec: EtcdClusterSpec, latched: string) => {
   const [versions = '', media = ''] = latched.split(' ');
   return validateSpec(spec, {
@@ -42,8 +46,9 @@ const memoizedSpecProblems = memoizeByObjectAndKey((spec: EtcdClusterSpec, latch
 });
 
 /**
- * The number of members in the spec, or in the last valid spec, which the status keeps. If no spec was ever valid, it is the number of voters at the first
- * observation. Later counts would grow with each replacement. Undefined: the number of voters is unknown. Size 0 waits for the end of a switch.
+ * The number of members in the spec, or in the last valid spec, which the status keeps. If no spec was ever valid, it
+ * is the number of voters at the first observation. Later counts would grow with each replacement. Undefined: the
+ * number of voters is unknown. Size 0 waits for the end of a switch.
  */
 export function effectiveSize(o: Observed): number | undefined {
   const { size } = o.cluster.spec;
@@ -63,10 +68,16 @@ export const isHibernated = (o: Observed): boolean => effectiveSize(o) === 0;
 
 export const isClusterBeingDeleted = (o: Observed): boolean => o.cluster.metadata?.deletionTimestamp !== undefined;
 export const finalizersOf = (o: Observed): readonly string[] => o.cluster.metadata?.finalizers ?? [];
-/** Whether the EtcdCluster has the finalizer that keeps it until the operator has deleted its PVCs (`whenDeleted: Delete`). */
+/**
+ * Whether the EtcdCluster has the finalizer that keeps it until the operator has deleted its PVCs
+ * (`whenDeleted: Delete`).
+ */
 export const hasRetentionFinalizer = (o: Observed): boolean => finalizersOf(o).includes(retentionFinalizer);
 
-/** Whether the PVCs are deleted with the cluster. By the spec as it is now: the user can still change it to keep the PVCs that are left. */
+/**
+ * Whether the PVCs are deleted with the cluster. By the spec as it is now: the user can still change it to keep the
+ * PVCs that are left.
+ */
 export const deletesPVCs = (o: Observed): boolean =>
   hasClaims(o) && o.cluster.spec.storage.retention.whenDeleted === 'Delete';
 
@@ -75,7 +86,10 @@ export const deletesPVCs = (o: Observed): boolean =>
 /** The fields of an observation that decide whether a maintenance window is open. */
 export type WindowInputs = Pick<Observed, 'cluster' | 'now' | 'restart'>;
 
-/** Why changes wait for a maintenance window now. Undefined: a window is open, the spec has none, or an EtcdOperation ignores them. */
+/**
+ * Why changes wait for a maintenance window now. Undefined: a window is open, the spec has none, or an EtcdOperation
+ * ignores them.
+ */
 export const windowClosedNow = ({ cluster: { spec }, now, restart }: WindowInputs): WindowsClosed | undefined =>
   restart?.ignoresWindows === true ? undefined : windowsClosedAt(spec.maintenance?.windows ?? [], now);
 
@@ -86,9 +100,9 @@ export const acceptedTasks = (
 ): readonly OpenOperationTask[] => tasks.filter(({ accepted, spec }) => accepted === true && spec.type === type);
 
 /**
- * The accepted EtcdOperations of this type that are at least a second old. For operations whose work is recorded only by a timestamp.
- * Timestamps have whole seconds, and the clock of the API server can be ahead. So the work waits for the next second: a record of the same second is possibly
- * that of a deleted operation.
+ * The accepted EtcdOperations of this type that are at least a second old. For operations whose work is recorded only
+ * by a timestamp. Timestamps have whole seconds, and the clock of the API server can be ahead. So the work waits for
+ * the next second: a record of the same second is possibly that of a deleted operation.
  */
 export const tasksOfEarlierSeconds = (
   o: Pick<Observed, 'tasks' | 'now'>,

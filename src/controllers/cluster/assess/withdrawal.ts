@@ -1,12 +1,16 @@
 // A member is withdrawn from the client Service for its defragmentation. Pure.
-// The closed readiness gate is the only record, and it expires: a killed operator or a cancelled defragmentation leaves no member withdrawn.
+// The closed readiness gate is the only record, and it expires: a killed operator or a cancelled defragmentation leaves
+// no member withdrawn.
 import { parseTimeMs } from '../../../values/time.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { healthyVoters } from './members.ts';
 import { readAllowanceMs } from './space.ts';
 
-/** Time for EndpointSlices and proxies to follow a member's closed readiness gate. The time of the gate is in whole seconds. */
+/**
+ * Time for EndpointSlices and proxies to follow a member's closed readiness gate. The time of the gate is in whole
+ * seconds.
+ */
 const propagationMs = 3_000;
 /** The longest wait for the kubelet to mark the Pod as not ready. A silent kubelet must not keep a database full. */
 export const kubeletTimeoutMs = 15_000;

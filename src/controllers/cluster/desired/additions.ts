@@ -1,4 +1,5 @@
-// What `spec.pod` adds to the container etcd. Volume names get a prefix, so they meet none of ours, also in a later release. Pure.
+// What `spec.pod` adds to the container etcd. Volume names get a prefix, so they meet none of ours, also in a later
+// release. Pure.
 import type { V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import type { Raw } from '../../../kube/objects.ts';

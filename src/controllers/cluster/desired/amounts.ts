@@ -1,4 +1,5 @@
-// The resources of a container as one flat record, such as `{ 'limits.memory': '1Gi' }`, and what Kubernetes concludes from them. Pure.
+// The resources of a container as one flat record, such as `{ 'limits.memory': '1Gi' }`, and what Kubernetes concludes
+// from them. Pure.
 import { isQuantityBelow, parseQuantity } from '../../../values/quantity.ts';
 
 /** The resource requests and limits of a container. */

@@ -1,4 +1,5 @@
-// The arguments of a member's etcd, from the spec. src/etcd/arguments.ts knows the names of arguments in each minor version.
+// The arguments of a member's etcd, from the spec. src/etcd/arguments.ts knows the names of arguments in each minor
+// version.
 import { advertiseURLsOf } from '../../../crd/helpers/advertised.ts';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { etcdArguments, quotaForVolume, type EtcdArguments, type EtcdOptions } from '../../../etcd/arguments.ts';
@@ -13,7 +14,10 @@ import { noTLS, tlsOptions, usesTLS, type PodTLS } from './tls.ts';
 /** Where the etcd container mounts its data volume. */
 export const volumePath = '/var/lib/etcd';
 
-/** The data directory of etcd. Not the root of the volume: a new file system has a folder lost+found there, and etcd needs a folder without other files. */
+/**
+ * The data directory of etcd. Not the root of the volume: a new file system has a folder lost+found there, and etcd
+ * needs a folder without other files.
+ */
 export const dataPath = `${volumePath}/data`;
 
 /** What the etcd flags and variables of one member are derived from. */
@@ -27,7 +31,10 @@ export interface MemberInput {
   readonly tls?: PodTLS | undefined;
 }
 
-/** The flags and variables of a member's etcd. `unsupported` names the settings of the spec that this version does not have. */
+/**
+ * The flags and variables of a member's etcd. `unsupported` names the settings of the spec that this version does not
+ * have.
+ */
 export function memberArguments({
   cluster,
   spec,
@@ -58,7 +65,8 @@ function advertisedClientURLs({ cluster, spec, member }: Omit<MemberInput, 'vers
 }
 
 /**
- * Returns a memoized function from spec and etcd version to the variables of a member's startup ConfigMap. `leadsTo37`: the members are on their way to 3.7.
+ * Returns a memoized function from spec and etcd version to the variables of a member's startup ConfigMap. `leadsTo37`:
+ * the members are on their way to 3.7.
  */
 const memoizedVariables = (leadsTo37: boolean) =>
   memoizeByObjectAndKey((spec: EtcdClusterSpec, version: string): Readonly<Record<string, string>> => {
@@ -73,7 +81,10 @@ const memoizedVariables = (leadsTo37: boolean) =>
     }).variables;
   });
 
-/** The etcd settings that a member gets as variables from its ticket (startup ConfigMap), because their names differ between minor versions. */
+/**
+ * The etcd settings that a member gets as variables from its ticket (startup ConfigMap), because their names differ
+ * between minor versions.
+ */
 export const versionVariables = memoizedVariables(false);
 
 /** The version-dependent etcd variables of a member's startup ConfigMap, for members that are on their way to 3.7. */

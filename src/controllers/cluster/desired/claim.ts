@@ -66,8 +66,8 @@ export function desiredClaim({
 }
 
 /**
- * Labels and annotations that the spec sets on PVCs, new and existing ones. PVCs do not get `inheritedMetadata`: tools such as Argo CD delete
- * objects that have their label and no owner.
+ * Labels and annotations that the spec sets on PVCs, new and existing ones. PVCs do not get `inheritedMetadata`: tools
+ * such as Argo CD delete objects that have their label and no owner.
  */
 export function userFieldsOfClaim({ storage }: EtcdClusterSpec): UserFields {
   const { claimLabels = {}, claimAnnotations = {} } = storage;

@@ -68,7 +68,10 @@ export const secretVolumes = ({ cluster, spec, tls }: MemberInput): readonly Mou
   ...collectorVolumes(spec),
 ];
 
-/** The image of a member. With a digest the tag has no effect. So a member that runs another version than the spec must not get the digest. */
+/**
+ * The image of a member. With a digest the tag has no effect. So a member that runs another version than the spec must
+ * not get the digest.
+ */
 export function desiredImage({ spec, settings, version }: Omit<ContainerInput, 'cluster' | 'member'>): string {
   const repository = spec.image.repository ?? settings.etcdImageRepository;
   const digest = digestAppliesTo(spec, version) ? spec.image.digest : undefined;
@@ -79,8 +82,9 @@ export function desiredImage({ spec, settings, version }: Omit<ContainerInput, '
 const digestAppliesTo = (spec: EtcdClusterSpec, version: string): boolean => (spec.version ?? version) === version;
 
 /**
- * GOMAXPROCS and GOMEMLIMIT, from the limits of the container. Go respects these limits. Otherwise the container would be throttled or killed. The kubelet
- * fills in the limits that the container has when it starts, also those of a LimitRange or an autoscaler. Without a limit it fills in what the node has.
+ * GOMAXPROCS and GOMEMLIMIT, from the limits of the container. Go respects these limits. Otherwise the container would
+ * be throttled or killed. The kubelet fills in the limits that the container has when it starts, also those of a
+ * LimitRange or an autoscaler. Without a limit it fills in what the node has.
  */
 function goRuntimeVariables(spec: EtcdClusterSpec): Raw<V1EnvVar>[] {
   return [
@@ -90,12 +94,15 @@ function goRuntimeVariables(spec: EtcdClusterSpec): Raw<V1EnvVar>[] {
   ];
 }
 
-/** The variable with the memory limit in MiB. Go does not count all of its memory. With a million bytes for each mebibyte, a twentieth stays free. */
+/**
+ * The variable with the memory limit in MiB. Go does not count all of its memory. With a million bytes for each
+ * mebibyte, a twentieth stays free.
+ */
 const memoryLimitVariable = 'MEMORY_LIMIT_MIB';
 
 /**
- * GOMEMLIMIT for a member with its data in memory. Data in memory counts for the container, but not for Go. Kubernetes cannot subtract it, so this needs a
- * limit in the spec.
+ * GOMEMLIMIT for a member with its data in memory. Data in memory counts for the container, but not for Go. Kubernetes
+ * cannot subtract it, so this needs a limit in the spec.
  */
 function goMemLimitForMemoryStorage({
   storage: { medium, size },
@@ -108,8 +115,9 @@ function goMemLimitForMemoryStorage({
 }
 
 /**
- * The startup, liveness and readiness probes of the etcd container. No probe needs a leader: an election must not kill a member or remove it from a Service.
- * The readiness gate shows whether a member is in quorum. The readiness probe finds a member that hangs while the operator is down.
+ * The startup, liveness and readiness probes of the etcd container. No probe needs a leader: an election must not kill
+ * a member or remove it from a Service. The readiness gate shows whether a member is in quorum. The readiness probe
+ * finds a member that hangs while the operator is down.
  */
 function probes(version: string): Pick<Raw<V1Container>, 'startupProbe' | 'livenessProbe' | 'readinessProbe'> {
   const { liveness, readiness } = probesFor(version);
@@ -135,15 +143,18 @@ const probeHandlerOf = (check: ProbeSpec): Raw<V1Probe> =>
     ? { httpGet: { path: check.path, port: check.port, scheme: 'HTTP' } }
     : { tcpSocket: { port: check.port } };
 
-// The images of a Pod as the operator wrote them. Webhooks of others replace images when a Pod is created, for example by those of a mirror. So
-// the operator never compares the images in a live Pod with the spec.
+// The images of a Pod as the operator wrote them. Webhooks of others replace images when a Pod is created, for example
+// by those of a mirror. So the operator never compares the images in a live Pod with the spec.
 
 /** The annotation that records the image of each container, as the operator wrote it. */
 export const imagesAnnotation = (containers: readonly Raw<V1Container>[]): Record<string, string> => ({
   [annotations.images]: containers.map(({ name, image = '' }) => `${name}=${image}`).join(','),
 });
 
-/** The image that the operator gave this container. Undefined for containers that others added, and in Pods of older operators. */
+/**
+ * The image that the operator gave this container. Undefined for containers that others added, and in Pods of older
+ * operators.
+ */
 export function writtenImage({ metadata }: Pod, container: string): string | undefined {
   const entries = metadata?.annotations?.[annotations.images]?.split(',') ?? [];
   return entries.find((entry) => entry.startsWith(`${container}=`))?.slice(container.length + 1);

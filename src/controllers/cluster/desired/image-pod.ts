@@ -1,7 +1,9 @@
-// The image Pod runs the next images of a member once, on the node of the member. Each prints only its version. So the operator finds images
-// that the node cannot pull, or that have another version than their tag, while the member still runs.
+// The image Pod runs the next images of a member once, on the node of the member. Each prints only its version. So the
+// operator finds images that the node cannot pull, or that have another version than their tag, while the member still
+// runs.
 //
-// Policies that accept the Pod of a member must accept the image Pod too. So both have the same labels, container name, probes and security.
+// Policies that accept the Pod of a member must accept the image Pod too. So both have the same labels, container name,
+// probes and security.
 // Why a Pod of its own: docs/decisions/0008-changes-of-version.md
 import type { V1Affinity, V1Container } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
@@ -74,8 +76,8 @@ const affinityToNode = (node: string): Raw<V1Affinity> => ({
 });
 
 /**
- * The same Pod, tolerating all NoSchedule taints. A member keeps running on a node that gets a cordon or a taint. Some policies refuse a toleration for
- * all keys.
+ * The same Pod, tolerating all NoSchedule taints. A member keeps running on a node that gets a cordon or a taint. Some
+ * policies refuse a toleration for all keys.
  */
 export const toleratingNoSchedule = ({ spec = { containers: [] }, ...pod }: Pod): Pod => ({
   ...pod,
@@ -83,8 +85,8 @@ export const toleratingNoSchedule = ({ spec = { containers: [] }, ...pod }: Pod)
 });
 
 /**
- * The same Pod, bound to the node without the scheduler. The last resort. The required anti-affinity of a member can select the image Pod, and the
- * scheduler then never puts it beside the member.
+ * The same Pod, bound to the node without the scheduler. The last resort. The required anti-affinity of a member can
+ * select the image Pod, and the scheduler then never puts it beside the member.
  */
 export const withNodeName = ({ spec = { containers: [] }, ...pod }: Pod, nodeName: string): Pod => ({
   ...pod,
@@ -95,13 +97,17 @@ export const withNodeName = ({ spec = { containers: [] }, ...pod }: Pod, nodeNam
 export const imagePodHash = (spec: EtcdClusterSpec, settings: OperatorSettings, versions: readonly string[]): string =>
   podHashesOf(spec, settings, versions.at(-1) ?? '').pod + metadataHash(spec);
 
-/** The hash of the labels and annotations in the spec, which decide what other tools add to a Pod. Empty without any. */
+/**
+ * The hash of the labels and annotations in the spec, which decide what other tools add to a Pod. Empty without any.
+ */
 const metadataHash = memoizeByObject(({ inheritedMetadata, pod, backup }: EtcdClusterSpec): string => {
   const given = [inheritedMetadata, pod, backup?.agent].flatMap((each) => [each?.labels, each?.annotations]);
   return given.every((each) => each === undefined) ? '' : hash(given);
 });
 
-/** The same Pod with requests and limits of zero, which fits on a full node. A ResourceQuota can require these fields. */
+/**
+ * The same Pod with requests and limits of zero, which fits on a full node. A ResourceQuota can require these fields.
+ */
 export function withoutRequests(pod: Pod): Pod {
   const { initContainers, containers = [], ...rest } = pod.spec ?? {};
   const spec = withoutUndefined({
@@ -128,8 +134,9 @@ function zeroAmounts(amounts: Readonly<Record<string, string>> | undefined): Rec
 }
 
 /**
- * The main container of the Pod that pre-pulls etcd images: that for the last version, with the name and probes of a member's. Kubernetes allows probes only
- * here, and policies require them only here. The container ends before the first probe. AppArmor annotations name this container.
+ * The main container of the Pod that pre-pulls etcd images: that for the last version, with the name and probes of a
+ * member's. Kubernetes allows probes only here, and policies require them only here. The container ends before the
+ * first probe. AppArmor annotations name this container.
  */
 function mainContainer(input: ImagePodInput, version: string): Raw<V1Container> {
   const { startupProbe, livenessProbe, readinessProbe } = desiredContainer({ ...input, version });

@@ -15,7 +15,10 @@ export interface ClusterName {
   readonly inheritedMetadata?: NonNullable<EtcdClusterSpec['inheritedMetadata']>;
 }
 
-/** The identity of an EtcdCluster (name, namespace, UID, DNS domain), from which its objects get their names and metadata. */
+/**
+ * The identity of an EtcdCluster (name, namespace, UID, DNS domain), from which its objects get their names and
+ * metadata.
+ */
 export function clusterNameOf({ metadata, spec }: EtcdCluster, domain: string): ClusterName {
   const { name = '', namespace = '', uid = '' } = metadata ?? {};
   return withoutUndefined<ClusterName>({ name, namespace, uid, domain, inheritedMetadata: spec.inheritedMetadata });
@@ -32,7 +35,10 @@ export const ticketName = (member: string): string => `${member}-ticket`;
 /** The name of the ConfigMap that records which etcd users, roles and passwords the operator has set. */
 export const authNotesName = (cluster: string): string => `${cluster}-auth`;
 export const networkPolicyName = (cluster: string): string => `${cluster}-members`;
-/** The name of the Service and Secret of the feeder, a standby's replication agent. The name of its Pod also has its number. */
+/**
+ * The name of the Service and Secret of the feeder, a standby's replication agent. The name of its Pod also has its
+ * number.
+ */
 export const feederName = (cluster: string): string => `${cluster}-feeder`;
 /** The name of the Pod that pulls and checks the next etcd images of a member. */
 export const imagePodName = (member: string): string => `${member}-image`;
@@ -53,7 +59,10 @@ export const memberLabels = (cluster: ClusterName, member: string): Record<strin
   [labels.member]: member,
 });
 
-/** The full DNS name of a member for clients. Its own Pod finds the name in /etc/hosts, other Pods through the peers Service. */
+/**
+ * The full DNS name of a member for clients. Its own Pod finds the name in /etc/hosts, other Pods through the peers
+ * Service.
+ */
 export const memberHost = (cluster: ClusterName, member: string): string =>
   `${member}.${peersServiceName(cluster.name)}.${cluster.namespace}.svc.${cluster.domain}`;
 
@@ -81,5 +90,8 @@ export function memberOfPeerURL(cluster: ClusterName, url: string): string | und
   return memberSuffix.test(suffix) && url === peerURL(cluster, member, scheme) ? member : undefined;
 }
 
-/** The random suffix of a member's name. So the member `shop-eu-abcde` belongs to the cluster `shop-eu`, and not to `shop`. */
+/**
+ * The random suffix of a member's name. So the member `shop-eu-abcde` belongs to the cluster `shop-eu`, and not to
+ * `shop`.
+ */
 const memberSuffix = /^[a-z0-9]{5}$/;

@@ -1,4 +1,5 @@
-// The ingress NetworkPolicy of a cluster. Policies add up, so it opens only what is needed: users can open more, but cannot close anything. Pure.
+// The ingress NetworkPolicy of a cluster. Policies add up, so it opens only what is needed: users can open more, but
+// cannot close anything. Pure.
 import type { V1LabelSelector, V1NetworkPolicyIngressRule, V1NetworkPolicyPeer } from '@kubernetes/client-node';
 import { feederPort } from '../../../agent/protocol/feed-task.ts';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
@@ -61,8 +62,8 @@ export function desiredNetworkPolicy(input: NetworkPolicyInput): NetworkPolicy {
 }
 
 /**
- * The namespaces that the last ingress rule of a stored NetworkPolicy admits. If the policy admits tenants (namespaces with EtcdUsers), this rule lists
- * them.
+ * The namespaces that the last ingress rule of a stored NetworkPolicy admits. If the policy admits tenants (namespaces
+ * with EtcdUsers), this rule lists them.
  */
 export function namespacesInLastRule({ spec }: NetworkPolicy): readonly string[] {
   const rules: readonly IngressRule[] = spec?.ingress ?? [];
@@ -70,8 +71,8 @@ export function namespacesInLastRule({ spec }: NetworkPolicy): readonly string[]
 }
 
 /**
- * An ingress rule from these peers to these ports. No rule without a source: Kubernetes reads an empty `from` as everybody. Single ports, because not each
- * network plugin supports ranges.
+ * An ingress rule from these peers to these ports. No rule without a source: Kubernetes reads an empty `from` as
+ * everybody. Single ports, because not each network plugin supports ranges.
  */
 const allowIngress = (from: Peer[], ports: readonly number[]): IngressRule[] =>
   from.length === 0 ? [] : [{ from, ports: ports.map((port) => ({ protocol: 'TCP', port })) }];
@@ -79,17 +80,23 @@ const allowIngress = (from: Peer[], ports: readonly number[]): IngressRule[] =>
 const managedByLabel = { [labels.managedBy]: 'etcd-operator' };
 
 /**
- * Selects the Pods that a cluster's NetworkPolicy protects: members, the feeder, and the Pods that restore data or check images. All other agents listen only
- * on loopback.
+ * Selects the Pods that a cluster's NetworkPolicy protects: members, the feeder, and the Pods that restore data or
+ * check images. All other agents listen only on loopback.
  */
 const ownPodSelector = ({ name }: ClusterName): Selector => ({
   matchLabels: { ...managedByLabel, [labels.cluster]: name },
 });
 
-/** The app names by which agent Pods are selected. The Pods of EtcdSnapshots and EtcdOperations have no label of their cluster. */
+/**
+ * The app names by which agent Pods are selected. The Pods of EtcdSnapshots and EtcdOperations have no label of their
+ * cluster.
+ */
 const agentApps = ['etcd-check', 'etcd-keys', 'etcd-snapshot'];
 
-/** The NetworkPolicy peers that select the agent Pods: the recorder of the cluster, and those of snapshots and operations. */
+/**
+ * The NetworkPolicy peers that select the agent Pods: the recorder of the cluster, and those of snapshots and
+ * operations.
+ */
 const agentPeers = ({ name }: ClusterName): Peer[] => [
   { podSelector: { matchLabels: { ...managedByLabel, [labels.records]: name } } },
   { podSelector: { matchLabels: managedByLabel, ...labelInSelector(labels.name, agentApps) } },
@@ -119,7 +126,8 @@ const labelInSelector = (key: string, values: readonly string[]): Selector => ({
 });
 
 /**
- * A NetworkPolicy peer as the API server stores it. The API server drops empty lists and maps. With them, the stored policy would never equal the desired one.
+ * A NetworkPolicy peer as the API server stores it. The API server drops empty lists and maps. With them, the stored
+ * policy would never equal the desired one.
  */
 const normalizePeer = ({ podSelector, namespaceSelector, ipBlock }: PolicyPeer): Peer =>
   withoutUndefined<Peer>({

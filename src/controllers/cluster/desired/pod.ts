@@ -80,7 +80,8 @@ export function memberPodSpec(input: ContainerInput): Raw<V1PodSpec> {
     hostname: member,
     subdomain: peersServiceName(cluster.name),
     setHostnameAsFQDN: false,
-    // The names of peers have four dots. Kubernetes sets ndots to 5, so DNS would first try each search domain, also those of the node.
+    // The names of peers have four dots. Kubernetes sets ndots to 5, so DNS would first try each search domain, also
+    // those of the node.
     dnsConfig: { options: [{ name: 'ndots', value: '2' }] },
     readinessGates: [{ conditionType: inQuorumGate }],
     restartPolicy: 'Always',
@@ -123,7 +124,10 @@ function pullSecrets({ image }: EtcdClusterSpec, ofOperator: readonly string[]):
   return secrets.length === 0 ? undefined : secrets;
 }
 
-/** Tolerates not-ready and unreachable nodes without a time limit: only the operator decides when it replaces a member on a failed node. */
+/**
+ * Tolerates not-ready and unreachable nodes without a time limit: only the operator decides when it replaces a member
+ * on a failed node.
+ */
 const nodeFailureTolerations: readonly Raw<V1Toleration>[] = ['not-ready', 'unreachable'].map((problem) => ({
   key: `node.kubernetes.io/${problem}`,
   operator: 'Exists',
@@ -132,7 +136,10 @@ const nodeFailureTolerations: readonly Raw<V1Toleration>[] = ['not-ready', 'unre
 
 type SpreadConstraint = Raw<V1TopologySpreadConstraint>;
 
-/** The topology spread constraints of a member. Adds a selector where the user gave none: such a constraint would have no effect. */
+/**
+ * The topology spread constraints of a member. Adds a selector where the user gave none: such a constraint would have
+ * no effect.
+ */
 function spreadConstraints(cluster: ClusterName, given: readonly SpreadConstraint[] | undefined): SpreadConstraint[] {
   const labelSelector = { matchLabels: memberSelector(cluster) };
   return (given ?? defaultSpread).map((constraint) => ({ labelSelector, ...constraint }));
@@ -143,11 +150,14 @@ const defaultSpread: readonly SpreadConstraint[] = ['kubernetes.io/hostname', 't
   (topologyKey) => ({ maxSkew: 1, topologyKey, whenUnsatisfiable: 'ScheduleAnyway' }),
 );
 
-// Two hashes on each Pod show what the Pod was made from. If `pod` differs from today's hash, the operator must replace or resize the Pod. If only
-// `image` differs, the operator changes the image of the running Pod. Both cover the whole Pod, so they notice every change: of the spec, of
-// the settings, and of a new version of the operator.
+// Two hashes on each Pod show what the Pod was made from. If `pod` differs from today's hash, the operator must replace
+// or resize the Pod. If only `image` differs, the operator changes the image of the running Pod. Both cover the whole
+// Pod, so they notice every change: of the spec, of the settings, and of a new version of the operator.
 
-/** The two hashes on a member's Pod. A changed `pod` hash needs a new or resized Pod, a changed `image` hash only a new image. */
+/**
+ * The two hashes on a member's Pod. A changed `pod` hash needs a new or resized Pod, a changed `image` hash only a new
+ * image.
+ */
 export interface PodHashes {
   readonly pod: string;
   readonly image: string;
@@ -185,14 +195,18 @@ function computeHashes(spec: EtcdClusterSpec, settings: OperatorSettings, { vers
   if (minorOf(version) === undefined) return unknownHashes;
   const made = memberPodSpec({ ...placeholderMember, spec, settings, version, tls });
   const images = made.containers.map(({ image }) => image);
-  // These settings are in the ticket, under names that differ between versions. So the hash has them as they are in the spec.
+  // These settings are in the ticket, under names that differ between versions. So the hash has them as they are in the
+  // spec.
   const { etcd, integrity } = spec;
   const { onCorruption: _, ...checks } = integrity;
   const ofTickets = { extraArgs: etcd.extraArgs, tracing: etcd.tracing, integrity: checks, trust: tls?.trust };
   return { pod: hash({ ...normalizeForHash(made), ...ofTickets }), image: hash({ version, images }) };
 }
 
-/** The hash of storage size and class. A PVC keeps its class, and its size never shrinks. So a new member with another hash gets another PVC. */
+/**
+ * The hash of storage size and class. A PVC keeps its class, and its size never shrinks. So a new member with another
+ * hash gets another PVC.
+ */
 export const storageHash = ({ storage: { size, storageClassName } }: EtcdClusterSpec): string =>
   hash({ ...normalizeQuantities({ size }), storageClassName });
 
@@ -202,7 +216,10 @@ const unknownHashes: PodHashes = { pod: '', image: '' };
 /** An empty cluster and member name, for computing Pod hashes. The hashes are the same for all members. */
 const placeholderMember = { cluster: { namespace: '', name: '', uid: '', domain: '' }, member: '' };
 
-/** The Pod spec without images, in a canonical form. Another order of arguments and another unit of an amount are no change. */
+/**
+ * The Pod spec without images, in a canonical form. Another order of arguments and another unit of an amount are no
+ * change.
+ */
 const normalizeForHash = (made: Raw<V1PodSpec>): object => ({
   ...made,
   containers: made.containers.map(normalizeContainer),

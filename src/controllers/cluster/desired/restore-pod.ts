@@ -1,5 +1,6 @@
-// The Pod that gives the first member its data. Its containers run one after another: agents get a snapshot, from a store or from an old member.
-// Etcd's own tool makes the data directory, and an agent puts the directory in its place. Pure.
+// The Pod that gives the first member its data. Its containers run one after another: agents get a snapshot, from a
+// store or from an old member. Etcd's own tool makes the data directory, and an agent puts the directory in its place.
+// Pure.
 // Why a Pod of its own: docs/decisions/0023-restores.md
 import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { ReplayOptions, ReplayTarget } from '../../../agent/protocol/replay-task.ts';
@@ -39,7 +40,10 @@ import { ownerReferences } from './user-fields.ts';
 /** The names of a restore Pod's containers that run one after another, in their order. */
 export const restoreContainerNames = ['fetch', 'copy', 'save', 'prepare', 'replay', 'restore', 'finish'] as const;
 
-/** The container name of the temporary etcd in a restore Pod. It runs on an old member's cloned data, or on the base snapshot of a replay. */
+/**
+ * The container name of the temporary etcd in a restore Pod. It runs on an old member's cloned data, or on the base
+ * snapshot of a replay.
+ */
 export const sidecarEtcdName = 'etcd';
 
 /** The name of the only container of the Pod that reads the last raft log entry of an old member. */
@@ -61,7 +65,10 @@ interface SnapshotRestoreInput {
   readonly lineage?: ReplayOptions['lineage'];
 }
 
-/** The replay options that depend on what triggered a restore, not on its spec: whether less data is accepted, the request time, and `fromBackup`. */
+/**
+ * The replay options that depend on what triggered a restore, not on its spec: whether less data is accepted, the
+ * request time, and `fromBackup`.
+ */
 export type RestoreTerms = Pick<ReplayOptions, 'orLess' | 'askedTime' | 'fromBackup'>;
 
 /** The inputs of a restore Pod that takes its data from the PVC of a member that survived a loss of quorum. */
@@ -87,14 +94,17 @@ interface RestoredMemberInput {
   readonly needsAuth?: boolean;
 }
 
-/** What a restore Pod is built from: the new member, and either a snapshot or a surviving member as the source of data. */
+/**
+ * What a restore Pod is built from: the new member, and either a snapshot or a surviving member as the source of data.
+ */
 export type RestorePodInput = RestoreContainerInput &
   RestoredMemberInput &
   (SnapshotRestoreInput | SurvivorRestoreInput);
 
 /**
- * The revision jump after so many replacements of the data. Each jump is larger than all earlier ones together. Otherwise a second restore of the same
- * data has the revisions of the first one again, and clients that watched in between miss changes.
+ * The revision jump after so many replacements of the data. Each jump is larger than all earlier ones together.
+ * Otherwise a second restore of the same data has the revisions of the first one again, and clients that watched in
+ * between miss changes.
  */
 const revisionJumpAfter = (replaced = 0): number => defaultRevisionJump * 2 ** replaced;
 
@@ -103,13 +113,16 @@ export const desiredRestorePod = (input: RestorePodInput): Pod =>
   buildRestorePod(input, restorePodHash(input), { ...restorePodSpec(input), ...peerHostAlias(input) });
 
 /**
- * Resolves the peer host to loopback, for versions whose restore tool looks it up. In a restore in place, the Service of the member does not exist yet.
- * The tool only compares the address, and never connects.
+ * Resolves the peer host to loopback, for versions whose restore tool looks it up. In a restore in place, the Service
+ * of the member does not exist yet. The tool only compares the address, and never connects.
  */
 const peerHostAlias = ({ version, peerURL }: RestorePodInput): Pick<Raw<V1PodSpec>, 'hostAliases'> =>
   resolvesPeerURL(version) ? { hostAliases: [{ ip: '127.0.0.1', hostnames: [new URL(peerURL).hostname] }] } : {};
 
-/** The Pod that reads the last raft log entry of a survivor. If several are left, the one with the longest log has most. The volume is only read. */
+/**
+ * The Pod that reads the last raft log entry of a survivor. If several are left, the one with the longest log has most.
+ * The volume is only read.
+ */
 export function desiredLogReaderPod(input: RestoreContainerInput, isCopy = false): Pod {
   const specWith = (program: AgentProgram): Raw<V1PodSpec> => ({
     ...placedAsMember(input),
@@ -139,9 +152,10 @@ export function buildRestorePod(input: RestoreContainerInput, podHash: string, w
 }
 
 /**
- * The hash of a restore Pod, without the agent program and the location of the snapshot. A new version of the operator, or a newer snapshot of the
- * schedule, does not start a long restore again. So what a new version adds to all such Pods belongs in `buildAgentPod`, which this hash does not cover. Nor
- * does it cover raft index and revision, which grow while the old members serve.
+ * The hash of a restore Pod, without the agent program and the location of the snapshot. A new version of the operator,
+ * or a newer snapshot of the schedule, does not start a long restore again. So what a new version adds to all such Pods
+ * belongs in `buildAgentPod`, which this hash does not cover. Nor does it cover raft index and revision, which grow
+ * while the old members serve.
  */
 export function restorePodHash(input: RestorePodInput): string {
   const stable = {
@@ -161,7 +175,10 @@ export const placeholderProgram: AgentProgram = { image: '', command: [], pullSe
 /** Replaces the location of the snapshot in the hash of a restore Pod, so that a newer snapshot does not change it. */
 const placeholderLocation: SnapshotLocation = { destination: { type: 'VolumeClaim' } };
 
-/** A member's Pod spec without its containers, so that a restore Pod gets the node that the member would get: the volume is often bound to it. */
+/**
+ * A member's Pod spec without its containers, so that a restore Pod gets the node that the member would get: the volume
+ * is often bound to it.
+ */
 export function placedAsMember(input: RestoreContainerInput): Omit<Raw<V1PodSpec>, 'containers'> {
   const { readinessGates: _, hostname: __, subdomain: ___, containers: ____, ...placed } = memberPodSpec(input);
   return { ...placed, volumes: (placed.volumes ?? []).filter((each) => !isAddedVolume(each)), restartPolicy: 'Never' };
@@ -180,7 +197,10 @@ function restorePodSpec(input: RestorePodInput): Raw<V1PodSpec> {
   });
 }
 
-/** The containers, volumes and ServiceAccount with which a restore Pod gets its snapshot: from a store, or from a surviving member. */
+/**
+ * The containers, volumes and ServiceAccount with which a restore Pod gets its snapshot: from a store, or from a
+ * surviving member.
+ */
 interface RestoreDataSource {
   readonly containers: readonly Raw<V1Container>[];
   readonly volumes: readonly Raw<V1Volume>[];
@@ -193,7 +213,10 @@ const survivorDataSource = (input: RestoreContainerInput & SurvivorRestoreInput)
   volumes: [survivorVolume(input.survivor)],
 });
 
-/** The containers and volumes of a restore Pod that downloads a snapshot, and replays the continuous backup if there is a recovery target. */
+/**
+ * The containers and volumes of a restore Pod that downloads a snapshot, and replays the continuous backup if there is
+ * a recovery target.
+ */
 function snapshotDataSource(input: RestoreContainerInput & SnapshotRestoreInput): RestoreDataSource {
   const { spec, version, restore } = input;
   const { serviceAccountName = spec.backup?.agent?.serviceAccountName, ...from } = input.location;
@@ -223,7 +246,10 @@ function recoveryTargetOf({ target, time = '', revision }: Restore): ReplayTarge
   return target === 'Newest' ? { target } : undefined;
 }
 
-/** The options with which a restore Pod replays the history (continuous backup) up to the recovery target. Undefined without a target. */
+/**
+ * The options with which a restore Pod replays the history (continuous backup) up to the recovery target. Undefined
+ * without a target.
+ */
 function replayOf(input: RestoreContainerInput & SnapshotRestoreInput): ReplayOptions | undefined {
   const { restore, terms, lineage } = input;
   const target = recoveryTargetOf(restore);
@@ -237,7 +263,8 @@ function replayOf(input: RestoreContainerInput & SnapshotRestoreInput): ReplayOp
 
 /**
  * The containers of a restore Pod for a point-in-time recovery.
- * An agent downloads a snapshot, etcd starts on it as a follower, and another agent sends it the continuous backup's writes and saves the result.
+ * An agent downloads a snapshot, etcd starts on it as a follower, and another agent sends it the continuous backup's
+ * writes and saves the result.
  */
 function replayContainers(
   input: RestoreContainerInput,
@@ -260,13 +287,16 @@ function replayContainers(
   ];
 }
 
-/** Whether the restore Pod runs a temporary etcd as a sidecar: on the data of a member that survived a quorum loss, or to replay a continuous backup. */
+/**
+ * Whether the restore Pod runs a temporary etcd as a sidecar: on the data of a member that survived a quorum loss, or
+ * to replay a continuous backup.
+ */
 const hasSidecarEtcd = (input: RestorePodInput): boolean =>
   'survivor' in input || recoveryTargetOf(input.restore) !== undefined;
 
 /**
- * Whether the operator can get into restored data that has authentication on. With client certificates, the operator is the user root of etcd. Without
- * them, the first member asks for one until the operator has a password.
+ * Whether the operator can get into restored data that has authentication on. With client certificates, the operator is
+ * the user root of etcd. Without them, the first member asks for one until the operator has a password.
  */
 const canOperatorLogIn = (spec: EtcdClusterSpec): boolean =>
   wantedTLS(spec).client !== 'Off' && (spec.tls?.client.requireCertificate === true || spec.auth?.enabled === true);
@@ -290,8 +320,8 @@ function restoreToolContainer(input: RestorePodInput): Raw<V1Container> {
 }
 
 /**
- * A variant of a restore Pod for policies that refuse resource requests of zero: the restore tool gets the resources of the etcd sidecar. Undefined
- * without a sidecar.
+ * A variant of a restore Pod for policies that refuse resource requests of zero: the restore tool gets the resources of
+ * the etcd sidecar. Undefined without a sidecar.
  */
 export function withFullRequests(pod: Pod): Pod | undefined {
   const { initContainers: all = [], containers = [] } = pod.spec ?? {};
@@ -353,7 +383,10 @@ export const restoreAgentContainer = (
   mounts: readonly V1VolumeMount[],
 ): Raw<V1Container> => agentContainerOf({ name, program, spec, task, mounts });
 
-/** A container of a restore Pod that runs a program of the etcd image. With the resources of the member, so that the member finds room on the same node. */
+/**
+ * A container of a restore Pod that runs a program of the etcd image. With the resources of the member, so that the
+ * member finds room on the same node.
+ */
 export function etcdContainerOf(
   input: RestoreContainerInput,
   name: string,
@@ -380,8 +413,8 @@ const etcdSidecar = (input: RestoreContainerInput, command: Omit<RestoreCommand,
   restartPolicy: 'Always',
 });
 
-// How a new member gets the data of an old one, after the cluster has lost its quorum: an agent copies the data, etcd starts alone on the copy,
-// and an agent saves a snapshot of it. The old volume is mounted read-only.
+// How a new member gets the data of an old one, after the cluster has lost its quorum: an agent copies the data, etcd
+// starts alone on the copy, and an agent saves a snapshot of it. The old volume is mounted read-only.
 
 /** The path of a surviving member's data directory, in the Pod that recovers from a loss of quorum. */
 const survivorDataPath = dataPath.replace(volumePath, survivorFolder);
@@ -390,8 +423,8 @@ const survivorDataPath = dataPath.replace(volumePath, survivorFolder);
 const survivorMount: Raw<V1VolumeMount> = { name: 'survivor', mountPath: survivorFolder, readOnly: true };
 
 /**
- * The Pod volume for the PVC of a member that survived a loss of quorum. Not read-only for the node: a file system that was not unmounted cannot be mounted
- * then.
+ * The Pod volume for the PVC of a member that survived a loss of quorum. Not read-only for the node: a file system that
+ * was not unmounted cannot be mounted then.
  */
 const survivorVolume = (member: string): Raw<V1Volume> => ({
   name: survivorMount.name,
@@ -401,7 +434,9 @@ const survivorVolume = (member: string): Raw<V1Volume> => ({
 /** The folder on which the temporary etcd sidecar of a restore Pod runs. */
 const sidecarFolderOf = ({ token }: Pick<RestoreContainerInput, 'token'>): string => `${volumePath}/copy-${token}`;
 
-/** The containers that turn the data of a surviving member into a snapshot: copy it, start etcd alone on it, and save. */
+/**
+ * The containers that turn the data of a surviving member into a snapshot: copy it, start etcd alone on it, and save.
+ */
 function survivorContainers(input: RestoreContainerInput): readonly Raw<V1Container>[] {
   const volume = { folder: restoreFolderOf(input), dataDir: dataPath };
   const copy = sidecarFolderOf(input);

@@ -1,5 +1,6 @@
-// The Services of a cluster: one for clients, one that gives members their DNS names, and one for each member, which keeps its address.
-// All select also by the UID of the cluster: Pods of a deleted cluster with the same name possibly still exist.
+// The Services of a cluster: one for clients, one that gives members their DNS names, and one for each member, which
+// keeps its address. All select also by the UID of the cluster: Pods of a deleted cluster with the same name possibly
+// still exist.
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
@@ -48,7 +49,10 @@ export function desiredClientService(cluster: ClusterName, service: EtcdClusterS
   };
 }
 
-/** The headless Service that gives members their DNS names. It also has members that are not ready, so that people and tools can query them. */
+/**
+ * The headless Service that gives members their DNS names. It also has members that are not ready, so that people and
+ * tools can query them.
+ */
 export function desiredPeersService(cluster: ClusterName): Service {
   return {
     apiVersion: 'v1',
@@ -64,9 +68,10 @@ export function desiredPeersService(cluster: ClusterName): Service {
 }
 
 /**
- * The Service of one member, for its peers. DNS can return the address of an old Pod for half a minute; the address of a Service stays.
- * Also serves a member that is not ready: other members must find a member before it can become ready. The last two fields are defaults of
- * Kubernetes. They are here so that the operator corrects them: with `Local`, peers on other nodes would not reach the member.
+ * The Service of one member, for its peers. DNS can return the address of an old Pod for half a minute; the address of
+ * a Service stays. Also serves a member that is not ready: other members must find a member before it can become ready.
+ * The last two fields are defaults of Kubernetes. They are here so that the operator corrects them: with `Local`, peers
+ * on other nodes would not reach the member.
  */
 export function desiredMemberService(cluster: ClusterName, member: string): Service {
   return {
@@ -91,7 +96,10 @@ export const memberSelector = (cluster: ClusterName): Record<string, string> => 
   [labels.clusterUID]: cluster.uid,
 });
 
-/** Labels that another client added to the selector of a live Service. A merge patch keeps them, so each one must be removed. */
+/**
+ * Labels that another client added to the selector of a live Service. A merge patch keeps them, so each one must be
+ * removed.
+ */
 export const addedSelectors = (live: Service, desired: Service): readonly string[] =>
   Object.keys(live.spec?.selector ?? {}).filter((name) => desired.spec?.selector?.[name] === undefined);
 

@@ -1,4 +1,5 @@
-// The ticket of a member: a ConfigMap with the first settings of etcd. The kubelet starts the container only when the ticket exists.
+// The ticket of a member: a ConfigMap with the first settings of etcd. The kubelet starts the container only when the
+// ticket exists.
 // Why some flags are variables of the ticket: docs/decisions/0008-changes-of-version.md
 import { ticketKeys, ticketVariables, toVoidedTicket as voided, type Ticket } from '../../../etcd/ticket.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
@@ -46,7 +47,10 @@ export function joinTicket({ cluster, member, members, token, options }: JoinTic
   return ticketConfigMap(cluster, member, { state: 'existing', members: list, token, options });
 }
 
-/** Builds the ticket (startup ConfigMap) of a member that has run. With its data etcd ignores this ticket. With an empty disk etcd does not start. */
+/**
+ * Builds the ticket (startup ConfigMap) of a member that has run. With its data etcd ignores this ticket. With an empty
+ * disk etcd does not start.
+ */
 export function desiredVoidedTicket({ cluster, member, options }: TicketInput): ConfigMap {
   const own = { name: member, peerURL: peerURL(cluster, member) };
   return ticketConfigMap(cluster, member, voided(own, { token: voidedToken, options }));
@@ -70,7 +74,10 @@ export function isVoided({ cluster, member }: TicketOwner, ticket: Pick<ConfigMa
 /** The cluster token in a voided ticket. etcd does not need it: the word explains the ticket to people. */
 const voidedToken = 'voided';
 
-/** Builds the ticket of a member: the ConfigMap with etcd's initial cluster settings, without which its container does not start. */
+/**
+ * Builds the ticket of a member: the ConfigMap with etcd's initial cluster settings, without which its container does
+ * not start.
+ */
 function ticketConfigMap(cluster: ClusterName, member: string, ticket: Ticket): ConfigMap {
   return {
     apiVersion: 'v1',

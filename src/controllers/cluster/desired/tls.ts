@@ -1,5 +1,6 @@
-// How the Pod of a member gets its certificates. Certificates are in Secrets, which the kubelet renews while the Pod runs. The CAs that the
-// member trusts are in the Pod itself: etcd reads them only when it starts, so the Pod shows what its etcd trusts.
+// How the Pod of a member gets its certificates. Certificates are in Secrets, which the kubelet renews while the Pod
+// runs. The CAs that the member trusts are in the Pod itself: etcd reads them only when it starts, so the Pod shows
+// what its etcd trusts.
 // Why the CAs are in the Pod: docs/decisions/0015-certificates.md
 import type { V1EnvVar, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
@@ -82,8 +83,8 @@ export function tlsAnnotations(tls: MemberTLS, authorities: Authorities): Record
 }
 
 /**
- * The Secret with the operator's client certificate, and the server name to verify, for a member with https. Every server certificate has that name, so
- * a mistake shows at the first member, while clients still have http.
+ * The Secret with the operator's client certificate, and the server name to verify, for a member with https. Every
+ * server certificate has that name, so a mistake shows at the first member, while clients still have http.
  */
 export const operatorTLSIdentity = (
   { namespace, name }: ClusterName,
@@ -116,7 +117,10 @@ export const tlsOptions = (cluster: ClusterName, { tls }: EtcdClusterSpec, used:
 export const peerIdentity = ({ name, namespace, domain }: ClusterName): string =>
   `${peersServiceName(name)}.${namespace}.svc.${domain}`;
 
-/** Variables with which `etcdctl` needs no arguments in the container of a member. Members accept only clients of the cluster's own CA. */
+/**
+ * Variables with which `etcdctl` needs no arguments in the container of a member. Members accept only clients of the
+ * cluster's own CA.
+ */
 export function etcdctlVariables(tls: MemberTLS | undefined): Raw<V1EnvVar>[] {
   if (tls === undefined || tls.client === 'Off') return [];
   return [
@@ -158,8 +162,9 @@ export function tlsVolumes(cluster: string, tls: MemberTLS | undefined): readonl
 }
 
 /**
- * Overlays a member's server certificate volume with an optional Secret of its own, so that one member can try a new certificate before all get it. The
- * Pod hash ignores the overlay, because members behave the same with it: none restarts for it.
+ * Overlays a member's server certificate volume with an optional Secret of its own, so that one member can try a new
+ * certificate before all get it. The Pod hash ignores the overlay, because members behave the same with it: none
+ * restarts for it.
  */
 export function withTrialSecret(volume: Raw<V1Volume>, cluster: string, member: string): Raw<V1Volume> {
   if (volume.name !== 'server-tls') return volume;

@@ -14,7 +14,9 @@ const collectorCAVolumeName = 'collector-ca';
 /** Where the etcd container mounts the CA of the tracing collector. */
 const collectorCAFolder = '/etc/etcd/collector';
 
-/** The environment variables in a member's ticket that turn on etcd's distributed tracing. Empty without `etcd.tracing`. */
+/**
+ * The environment variables in a member's ticket that turn on etcd's distributed tracing. Empty without `etcd.tracing`.
+ */
 export function ticketTracingVariables({
   cluster,
   spec,
@@ -27,7 +29,10 @@ export function ticketTracingVariables({
     : tracingVariables(version, { ...tracing, service: cluster.name, instance: member });
 }
 
-/** The volume with the CA of the tracing collector. Optional: traces are not worth a member that cannot start. The status warns of a missing CA. */
+/**
+ * The volume with the CA of the tracing collector. Optional: traces are not worth a member that cannot start. The
+ * status warns of a missing CA.
+ */
 export function collectorVolumes({ etcd }: EtcdClusterSpec): readonly MountedVolume[] {
   const secretName = etcd.tracing?.caSecret;
   if (secretName === undefined) return [];

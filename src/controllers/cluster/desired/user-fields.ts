@@ -7,9 +7,10 @@ import type { KubeObject, ObjectMeta } from '../../../kube/objects.ts';
 import { parseQuantity } from '../../../values/quantity.ts';
 import type { ClusterName } from './names.ts';
 
-// Labels, annotations and fields that the spec sets on an object. An annotation of the object has their names: so the operator can remove
-// what the spec no longer sets. Server-side apply does not do that for fields of the first POST.
-// Objects are created by POST, so that one of others is never taken over. Whatever provisioners and load balancers add must stay.
+// Labels, annotations and fields that the spec sets on an object. An annotation of the object has their names: so the
+// operator can remove what the spec no longer sets. Server-side apply does not do that for fields of the first POST.
+// Objects are created by POST, so that one of others is never taken over. Whatever provisioners and load balancers add
+// must stay.
 
 type StringMap = Readonly<Record<string, string>>;
 
@@ -25,8 +26,8 @@ export interface UserFields {
 export type RemovedFields = Readonly<Record<keyof UserFields, readonly string[]>>;
 
 /**
- * The given labels, annotations and fields without reserved names: the operator finds its objects by those labels, and admission does not stop every
- * mistake.
+ * The given labels, annotations and fields without reserved names: the operator finds its objects by those labels, and
+ * admission does not stop every mistake.
  */
 export const userFields = (
   labels: StringMap = {},
@@ -38,7 +39,9 @@ export const userFields = (
   fields,
 });
 
-/** Adds the labels and annotations that the spec sets on all objects. A label or annotation of the object itself wins. */
+/**
+ * Adds the labels and annotations that the spec sets on all objects. A label or annotation of the object itself wins.
+ */
 export function withInherited({ inheritedMetadata = {} }: ClusterName, own: UserFields = userFields()): UserFields {
   const { labels, annotations: notes } = userFields(inheritedMetadata.labels, inheritedMetadata.annotations);
   return { ...own, labels: { ...labels, ...own.labels }, annotations: { ...notes, ...own.annotations } };
@@ -104,7 +107,10 @@ const noRemovedFields: RemovedFields = { labels: [], annotations: [], fields: []
 const toNullEntries = (names: readonly string[]): Record<string, null> =>
   Object.fromEntries(names.map((name) => [name, null]));
 
-/** The fields that go from `spec.service` into the Service. A patch removes no others, because people can edit the annotation. */
+/**
+ * The fields that go from `spec.service` into the Service. A patch removes no others, because people can edit the
+ * annotation.
+ */
 export const optionalServiceFields = [
   'loadBalancerClass',
   'externalTrafficPolicy',
@@ -122,7 +128,10 @@ const pickByName = (all: StringMap, isFree: (name: string) => boolean): StringMa
 
 // The metadata that all objects of the operator have, except PVCs.
 
-/** The owner reference to the EtcdCluster. Kubernetes deletes the object together with the EtcdCluster. PVCs must not have this. */
+/**
+ * The owner reference to the EtcdCluster. Kubernetes deletes the object together with the EtcdCluster. PVCs must not
+ * have this.
+ */
 export const ownerReferences = (cluster: ClusterName): NonNullable<ObjectMeta['ownerReferences']> => [
   {
     apiVersion,
@@ -134,7 +143,10 @@ export const ownerReferences = (cluster: ClusterName): NonNullable<ObjectMeta['o
   },
 ];
 
-/** The metadata of an object that the cluster owns. `given`: labels and annotations from the spec. By default those that all objects get. */
+/**
+ * The metadata of an object that the cluster owns. `given`: labels and annotations from the spec. By default those that
+ * all objects get.
+ */
 export function ownedObjectMetadata(
   cluster: ClusterName,
   name: string,
@@ -161,7 +173,9 @@ export function matchesDesired(live: unknown, desired: unknown): boolean {
 /** The keys that lead to a nested field of a Kubernetes object. */
 type Path = readonly string[];
 
-/** Whether a field of a live object has the desired value, recursively. What the desired value leaves out is ignored. */
+/**
+ * Whether a field of a live object has the desired value, recursively. What the desired value leaves out is ignored.
+ */
 function fieldMatches(live: unknown, desired: unknown, path: Path): boolean {
   if (isAbsent(desired)) return true;
   if (Array.isArray(desired)) return Array.isArray(live) ? listMatches(live, desired, path) : desired.length === 0;
@@ -178,7 +192,8 @@ function objectMatches(live: unknown, desired: Fields, path: Path): boolean {
 }
 
 /**
- * Whether a list in a live Kubernetes object has all desired items. Finds items by their key, because others can add items. Without a key, the order counts.
+ * Whether a list in a live Kubernetes object has all desired items. Finds items by their key, because others can add
+ * items. Without a key, the order counts.
  */
 function listMatches(live: readonly unknown[], desired: readonly unknown[], path: Path): boolean {
   if (!desired.every(isObject)) {
@@ -194,7 +209,10 @@ function listMatches(live: readonly unknown[], desired: readonly unknown[], path
 /** The fields that identify an item of a list, in order of preference. */
 const listKeys = ['name', 'port', 'type', 'conditionType', 'topologyKey'];
 
-/** Whether two values of a quantity field are equal. The API server changes how quantities are written: `1024Mi` becomes `1Gi`. */
+/**
+ * Whether two values of a quantity field are equal. The API server changes how quantities are written: `1024Mi` becomes
+ * `1Gi`.
+ */
 function isSameQuantity(live: unknown, desired: unknown, path: Path): boolean {
   if (!path.some((key) => quantityFields.includes(key)) || !isAmount(live) || !isAmount(desired)) return false;
   const amount = parseQuantity(desired);

@@ -11,7 +11,9 @@ import type { Observed } from '../observed/observed.ts';
 export const kubectl = (o: Observed, command: string): string =>
   `\`kubectl -n ${clusterName(o).namespace} ${command}\``;
 
-/** The EtcdCluster as a kubectl argument. Includes the API group, because other operators also have a kind EtcdCluster. */
+/**
+ * The EtcdCluster as a kubectl argument. Includes the API group, because other operators also have a kind EtcdCluster.
+ */
 export const clusterResourceRef = (o: Observed): string => `${etcdClusters.plural}.${group}/${clusterName(o).name}`;
 
 /** Formats a command of the kubectl plugin for this cluster, ready to be copied. */
@@ -27,8 +29,8 @@ export const listBackupsCommand = (o: Observed): string => etcdc(o, 'backups');
 export const usageCommand = (o: Observed): string => etcdc(o, 'usage');
 
 /**
- * Formats an etcdctl command that runs in the Pod of any member that serves clients. The user replaces PASSWORD: images of etcd cannot prompt for one,
- * because they have no `stty`.
+ * Formats an etcdctl command that runs in the Pod of any member that serves clients. The user replaces PASSWORD: images
+ * of etcd cannot prompt for one, because they have no `stty`.
  */
 export function etcdctl(o: Observed, command: string): string {
   const user = isAuthOn(o) ? '--user root:PASSWORD ' : '';
@@ -38,7 +40,9 @@ export function etcdctl(o: Observed, command: string): string {
 /** An EtcdOperation as a kubectl argument. */
 export const operationResourceRef = (name: string): string => `${etcdOperations.plural}.${group}/${name}`;
 
-/** Formats a shell command that creates an EtcdOperation for this cluster. It first deletes the one named `replaced`. */
+/**
+ * Formats a shell command that creates an EtcdOperation for this cluster. It first deletes the one named `replaced`.
+ */
 export function createOperationCommand(o: Observed, spec: Partial<EtcdOperationSpec>, replaced?: string): string {
   const { name, namespace } = clusterName(o);
   const operation = {

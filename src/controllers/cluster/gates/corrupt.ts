@@ -1,4 +1,5 @@
-// Which voters are removed because their data is corrupt, and whether a new member may join meanwhile. The membership rules share these conditions. Pure.
+// Which voters are removed because their data is corrupt, and whether a new member may join meanwhile. The membership
+// rules share these conditions. Pure.
 // Why the order depends on the size of the data: docs/decisions/0018-members-with-wrong-data.md
 import { memoizeByObject } from '../../../values/memo.ts';
 import {
@@ -14,13 +15,19 @@ import { acceptedTasks } from '../assess/wanted.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
-/** The name of the EtcdOperation that requests the replacement of this member. It names the etcd cluster, so it never counts for another one. */
+/**
+ * The name of the EtcdOperation that requests the replacement of this member. It names the etcd cluster, so it never
+ * counts for another one.
+ */
 export const replacementOperationOf = (o: Observed, m: ObservedMember): string | undefined =>
   acceptedTasks(o, 'ReplaceMember').find(
     ({ spec }) => spec.member === m.name && spec.clusterID === o.cluster.status?.clusterID,
   )?.operation;
 
-/** Why a voter is removed as corrupt; undefined if it is not. If no majority has the same data, a person decides whose data is wrong. */
+/**
+ * Why a voter is removed as corrupt; undefined if it is not. If no majority has the same data, a person decides whose
+ * data is wrong.
+ */
 export function corruptionCause(o: Observed, m: ObservedMember): string | undefined {
   if (!isVoter(m)) return undefined;
   const operation = replacementOperationOf(o, m);
@@ -37,9 +44,10 @@ export const corruptVoters: (o: Observed) => readonly ObservedMember[] = memoize
 );
 
 /**
- * Whether a corrupt voter leaves before its successor joins. With a small database, the cluster is without a third voter for a second or two only.
- * A voter that is down costs nothing. In the other cases no successor could join before: no majority has the same data, the nodes have no room
- * for both Pods, or a corrupt leader does not give up leadership.
+ * Whether a corrupt voter leaves before its successor joins. With a small database, the cluster is without a third
+ * voter for a second or two only. A voter that is down costs nothing. In the other cases no successor could join
+ * before: no majority has the same data, the nodes have no room for both Pods, or a corrupt leader does not give up
+ * leadership.
  */
 export const isRemovedBeforeReplacement = (o: Observed, m: ObservedMember): boolean =>
   isDatabaseSmall(o) ||
@@ -58,7 +66,9 @@ function isStuckWithCorruptLeader(o: Observed): boolean {
 export const areNewMembersUnschedulable = (o: Observed): boolean =>
   newMembers(o).length > 0 && newMembers(o).every(({ pod }) => pod?.unschedulableSince !== undefined);
 
-/** Whether a new member may join now: it would get the right data, and the others can afford the time that this takes. */
+/**
+ * Whether a new member may join now: it would get the right data, and the others can afford the time that this takes.
+ */
 export function mayJoinDespiteCorruption(o: Observed): boolean {
   const corrupt = corruptVoters(o);
   if (corrupt.length === 0) return true;
@@ -69,6 +79,9 @@ export function mayJoinDespiteCorruption(o: Observed): boolean {
   );
 }
 
-/** Whether the learner has possibly received wrong data. A small database is transferred again quickly, so there any corrupt voter is reason enough. */
+/**
+ * Whether the learner has possibly received wrong data. A small database is transferred again quickly, so there any
+ * corrupt voter is reason enough.
+ */
 export const isLearnerDataSuspect = (o: Observed): boolean =>
   corruptVoters(o).length > 0 && (isDatabaseSmall(o) || isLeaderDataUnconfirmed(o));

@@ -1,6 +1,6 @@
 // Online defragmentation of a member. The member answers no client meanwhile: up to 20 s for each GB of data. Pure.
-// Dangers avoided: two members are blocked at once, leases expire because the leader is blocked, or writes wait because the
-// membership changes meanwhile, or because etcd waits for the end of a snapshot.
+// Dangers avoided: two members are blocked at once, leases expire because the leader is blocked, or writes wait because
+// the membership changes meanwhile, or because etcd waits for the end of a snapshot.
 import type { Reason } from '../../../crd/reasons.ts';
 import { durationMs } from '../../../values/duration.ts';
 import { rfc3339 } from '../../../values/time.ts';
@@ -36,7 +36,10 @@ interface DefragmentationRequest {
   readonly compactTo?: number | undefined;
 }
 
-/** Defragments the member if that is safe now, and waits otherwise. A leader first transfers leadership, and then leaves the client Service like a follower. */
+/**
+ * Defragments the member if that is safe now, and waits otherwise. A leader first transfers leadership, and then leaves
+ * the client Service like a follower.
+ */
 export function planDefragmentation(
   o: Observed,
   m: ObservedMember,
@@ -60,8 +63,8 @@ export function planDefragmentation(
 }
 
 /**
- * The step that takes a member out of the client Service before its defragmentation, by closing its readiness gate. None for the only member that
- * serves: its clients can wait, but a Service without endpoints refuses them.
+ * The step that takes a member out of the client Service before its defragmentation, by closing its readiness gate.
+ * None for the only member that serves: its clients can wait, but a Service without endpoints refuses them.
  */
 function withdrawalSteps(o: Observed, m: ObservedMember): readonly Step[] {
   if (m.pod?.inQuorum !== true || !doesAnotherServe(o, m)) return [];
@@ -69,7 +72,10 @@ function withdrawalSteps(o: Observed, m: ObservedMember): readonly Step[] {
   return [{ kind: 'SetInQuorum', member: m.name, uid: m.pod.uid, ...gate, at: rfc3339(o.now) }];
 }
 
-/** Why the next defragmentation must wait: the previous member is not back in the client Service yet. So only one is missing at a time. */
+/**
+ * Why the next defragmentation must wait: the previous member is not back in the client Service yet. So only one is
+ * missing at a time.
+ */
 function returningMemberBlocker(o: Observed, m: ObservedMember): string | undefined {
   const previous = healthyVoters(o).find((other) => other !== m && isReturningToService(o, other));
   return previous && `${previous.name} is not back in the client Service yet`;
@@ -103,7 +109,9 @@ function defragmentationBlocker(o: Observed): string | undefined {
   return voterCount(o) > 1 && leaderOf(o) === undefined ? noLeaderMessage(o) : undefined;
 }
 
-/** Unhealthy voters that are possibly still running. Those that are down do not count: they are no part of the quorum. */
+/**
+ * Unhealthy voters that are possibly still running. Those that are down do not count: they are no part of the quorum.
+ */
 export const unhealthyRunningVoters = (o: Observed): readonly ObservedMember[] =>
   o.members.filter(
     (m) =>
@@ -111,8 +119,9 @@ export const unhealthyRunningVoters = (o: Observed): readonly ObservedMember[] =
   );
 
 /**
- * The revision up to which the keyspace may be compacted. Undefined: the cluster retains its revisions on purpose, and no EtcdOperation gives them up.
- * With a retention of ten minutes or less, clients only have to list again after a disconnection.
+ * The revision up to which the keyspace may be compacted. Undefined: the cluster retains its revisions on purpose, and
+ * no EtcdOperation gives them up. With a retention of ten minutes or less, clients only have to list again after a
+ * disconnection.
  */
 export function compactableRevision(o: Observed): number | undefined {
   const latest = Math.max(0, ...o.members.map((m) => reachableAnswerOf(m)?.revision ?? 0));

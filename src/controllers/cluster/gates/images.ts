@@ -1,5 +1,5 @@
-// What to wait for before a member stops for another image. The operator pulls each image on the member's node, and checks
-// its version, before that.
+// What to wait for before a member stops for another image. The operator pulls each image on the member's node, and
+// checks its version, before that.
 // Danger avoided: a slow registry, or a tag with another etcd version, costs redundancy. Pure.
 import { labels } from '../../../crd/labels.ts';
 import { compareVersionStrings } from '../../../etcd/upgrade-path.ts';
@@ -16,8 +16,8 @@ import type { Observed } from '../observed/observed.ts';
 import { stalled, wait, type RuleVerdict } from './rule.ts';
 
 /**
- * Holds back member restarts until the new etcd images are pulled and verified on their nodes. Undefined if all are verified, or if the check cannot run
- * and the first restart tests the image instead.
+ * Holds back member restarts until the new etcd images are pulled and verified on their nodes. Undefined if all are
+ * verified, or if the check cannot run and the first restart tests the image instead.
  */
 export function imageGate(o: Observed, members: readonly ObservedMember[] = o.members): RuleVerdict | undefined {
   const unseen = members.filter(
@@ -38,7 +38,10 @@ export function imageGate(o: Observed, members: readonly ObservedMember[] = o.me
   );
 }
 
-/** Whether a member may restart with an unverified image, because no Pod can check the image first. That restart can fail, so all voters must be healthy. */
+/**
+ * Whether a member may restart with an unverified image, because no Pod can check the image first. That restart can
+ * fail, so all voters must be healthy.
+ */
 const isImageCheckSkipped = (o: Observed, m: ObservedMember): boolean =>
   imageCheckBlocker(o, m) !== undefined && healthyVoters(o).length === voterCount(o);
 
@@ -68,7 +71,9 @@ function stallOnImageProblems(problems: readonly ImageProblem[]): RuleVerdict | 
   });
 }
 
-/** Waits, and later stalls, if a node does not run the Pod that checks images. The rule `images` creates the Pod again. */
+/**
+ * Waits, and later stalls, if a node does not run the Pod that checks images. The rule `images` creates the Pod again.
+ */
 function waitForFailedImagePod(o: Observed, members: readonly ObservedMember[]): RuleVerdict | undefined {
   const [m] = members.filter(({ imagePod }) => imagePod?.failed !== undefined);
   if (m?.imagePod === undefined) return undefined;
@@ -134,8 +139,9 @@ export const areImagesVerified = (o: Observed, m: ObservedMember): boolean =>
   upcomingVersions(o, m).every((version) => isImagePodCurrent(o, m) && imageFactsOf(o, m, version)?.says === version);
 
 /**
- * Why no Pod can check the new etcd images on the member's node: Kubernetes refuses the Pod, or the node has had no room for 30 s. The first restart
- * then tests the image instead. Undefined also where a failed restart costs too much: for the only voter, and for a downgrade.
+ * Why no Pod can check the new etcd images on the member's node: Kubernetes refuses the Pod, or the node has had no
+ * room for 30 s. The first restart then tests the image instead. Undefined also where a failed restart costs too much:
+ * for the only voter, and for a downgrade.
  */
 export const imageCheckBlocker = (o: Observed, m: ObservedMember): string | undefined =>
   voterCount(o) === 1 || isAboutToDowngrade(o, m) ? undefined : (imagePodRefusal(o, m) ?? imagePodNoRoomMessage(o, m));
@@ -154,5 +160,8 @@ const imagePodNoRoomMessage = ({ now }: Observed, { imagePod }: ObservedMember):
 const isAboutToDowngrade = (o: Observed, m: ObservedMember): boolean =>
   upcomingVersions(o, m).some((version) => compareVersionStrings(version, m.latch.version ?? version) < 0);
 
-/** How long a node may fail to run the Pod that checks new etcd images, before the rollout stalls or goes on with unverified images. */
+/**
+ * How long a node may fail to run the Pod that checks new etcd images, before the rollout stalls or goes on with
+ * unverified images.
+ */
 export const imagePodTimeoutMs = 30_000;

@@ -10,8 +10,8 @@ import { isWithoutAnyCheck } from '../assess/starts.ts';
 import { isFitToLead } from '../assess/degraded/mitigation.ts';
 
 /**
- * The members that can become leader, best first: healthy, checked voters that are not to be removed and have caught up.
- * Degraded members come last. Those on uncordoned nodes come first, then those with the smallest lag.
+ * The members that can become leader, best first: healthy, checked voters that are not to be removed and have caught
+ * up. Degraded members come last. Those on uncordoned nodes come first, then those with the smallest lag.
  */
 export function leaderCandidates(o: Observed, leader: ObservedMember): readonly ObservedMember[] {
   const lag = (m: ObservedMember): number => lagOf(o, m, leader) ?? Infinity;
@@ -23,7 +23,10 @@ export function leaderCandidates(o: Observed, leader: ObservedMember): readonly 
     .sort((a, b) => unfit(a) - unfit(b) || cordoned(a) - cordoned(b) || lag(a) - lag(b));
 }
 
-/** Moves leadership away from `m` before it is disrupted. Undefined if `m` is not the leader, or no other member can lead. */
+/**
+ * Moves leadership away from `m` before it is disrupted. Undefined if `m` is not the leader, or no other member can
+ * lead.
+ */
 export function transferLeadershipBefore(
   o: Observed,
   m: ObservedMember,

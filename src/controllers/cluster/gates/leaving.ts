@@ -43,8 +43,8 @@ import { isBeyondRepair } from '../assess/degraded/mitigation.ts';
 /** Why a member must be removed from the membership. */
 export interface Departure {
   /**
-   * `Lost`, `Dead`: the member never comes back. `Corrupt`: its data is wrong. `LosesData`: the data is lost when the Pod
-   * ends. `LosesData`, `Cordoned`, `Asked`, `Outdated` and `Surplus` members still serve, so they leave in order.
+   * `Lost`, `Dead`: the member never comes back. `Corrupt`: its data is wrong. `LosesData`: the data is lost when the
+   * Pod ends. `LosesData`, `Cordoned`, `Asked`, `Outdated` and `Surplus` members still serve, so they leave in order.
    * `Stuck`: a learner that makes no progress.
    */
   readonly kind: 'Lost' | 'Dead' | 'Corrupt' | 'LosesData' | 'Cordoned' | 'Asked' | 'Outdated' | 'Surplus' | 'Stuck';
@@ -102,7 +102,10 @@ function departureRegardlessOfSpec(o: Observed, m: ObservedMember): Departure | 
   return requestedDeparture(o, m);
 }
 
-/** The departure that an EtcdOperation requests. An unhealthy voter counts as dead: etcd often accepts no successor beside a voter that is down. */
+/**
+ * The departure that an EtcdOperation requests. An unhealthy voter counts as dead: etcd often accepts no successor
+ * beside a voter that is down.
+ */
 function requestedDeparture(o: Observed, m: ObservedMember): Departure | undefined {
   const operation = replacementOperationOf(o, m);
   if (operation === undefined) return undefined;
@@ -123,8 +126,9 @@ function describeReplacementCause(o: Observed, m: ObservedMember): string {
 }
 
 /**
- * Whether the member is replaced now to apply the spec. Some members cannot restart for a new spec: the only voter would cause an outage, data in memory
- * would be lost, and a volume can be of the wrong class or size. A new member with the current spec replaces them, one at a time, the leader last.
+ * Whether the member is replaced now to apply the spec. Some members cannot restart for a new spec: the only voter
+ * would cause an outage, data in memory would be lost, and a volume can be of the wrong class or size. A new member
+ * with the current spec replaces them, one at a time, the leader last.
  */
 export const isReplacedForSpec = (o: Observed, m: ObservedMember): boolean =>
   m === nextToReplaceForSpec(o) && imageGate(o, [m]) === undefined;
@@ -151,11 +155,17 @@ const nextToReplaceForSpec = memoizeByObject((o: Observed): ObservedMember | und
   return behind.find((each) => each !== leader) ?? behind[0];
 });
 
-/** Whether a single voter is replaced instead of restarted. Its restart is an outage, which the user can accept in `spec.rollout.onlyMember`. */
+/**
+ * Whether a single voter is replaced instead of restarted. Its restart is an outage, which the user can accept in
+ * `spec.rollout.onlyMember`.
+ */
 const replacesOnlyVoter = (o: Observed): boolean =>
   isSingleVoterCluster(o) && o.cluster.spec.rollout.onlyMember === 'Replace';
 
-/** Whether a paused rollout, a missing node port or a closed maintenance window stops replacements. One that has begun continues when the window closes. */
+/**
+ * Whether a paused rollout, a missing node port or a closed maintenance window stops replacements. One that has begun
+ * continues when the window closes.
+ */
 const isReplacementPaused = (o: Observed): boolean =>
   o.cluster.spec.rollout.paused ||
   ((windowClosedNow(o) !== undefined || lacksAdvertisedNodePort(o)) && !isReplacing(o));
@@ -189,8 +199,8 @@ function isDead(o: Observed, m: ObservedMember): boolean {
 }
 
 /**
- * Whether a learner has exited with an outdated version or spec, and must be replaced. A learner on a volume gets a new Pod with the changed spec. One
- * in memory cannot, so another learner takes its place.
+ * Whether a learner has exited with an outdated version or spec, and must be replaced. A learner on a volume gets a new
+ * Pod with the changed spec. One in memory cannot, so another learner takes its place.
  */
 const failsOnEarlierSpec = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.container.state === 'exited' &&
@@ -239,8 +249,8 @@ function votersToScaleAway(o: Observed, staying: readonly ObservedMember[], want
 }
 
 /**
- * Sort key for scaling down; the smallest is removed first: unhealthy and degraded voters before others, the leader last. A member that was chosen before is
- * chosen again.
+ * Sort key for scaling down; the smallest is removed first: unhealthy and degraded voters before others, the leader
+ * last. A member that was chosen before is chosen again.
  */
 function removalRank(o: Observed, staying: readonly ObservedMember[], m: ObservedMember): readonly (number | string)[] {
   return [
@@ -274,7 +284,10 @@ function compareRanks(a: readonly (number | string)[], b: readonly (number | str
   return index === -1 || (a[index] ?? 0) < (b[index] ?? 0) ? -1 : 1;
 }
 
-/** The removal reason to record on the PVC of a leaving voter: Scaled, Corrupt or Replaced. It decides later whether the PVC is deleted. */
+/**
+ * The removal reason to record on the PVC of a leaving voter: Scaled, Corrupt or Replaced. It decides later whether the
+ * PVC is deleted.
+ */
 export const removalReasonFor = ({ kind }: Departure): RemovalReason =>
   kind === 'Surplus' ? 'Scaled' : kind === 'Corrupt' ? 'Corrupt' : 'Replaced';
 

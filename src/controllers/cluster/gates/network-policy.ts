@@ -40,7 +40,10 @@ interface NetworkPolicyWarning {
   readonly action: string;
 }
 
-/** Status warnings about the NetworkPolicy. Once a cluster has members these do not stall it: a stalled plan would hide what the members need. */
+/**
+ * Status warnings about the NetworkPolicy. Once a cluster has members these do not stall it: a stalled plan would hide
+ * what the members need.
+ */
 export const policyWarnings = (o: Observed): readonly NetworkPolicyWarning[] =>
   [policyNotAppliedWarning, staleTenantsWarning, operatorNotAdmittedWarning].flatMap((check) => check(o) ?? []);
 
@@ -52,7 +55,10 @@ function policyNotAppliedWarning(o: Observed): NetworkPolicyWarning | undefined 
   return { reason: 'NetworkPolicyNotApplied', message: `${impact}: ${obstacle.cause}`, action: obstacle.action };
 }
 
-/** Warns that the policy still admits former tenants, because an update was refused. While the cluster has EtcdUsers, UsersNotUpdated reports that. */
+/**
+ * Warns that the policy still admits former tenants, because an update was refused. While the cluster has EtcdUsers,
+ * UsersNotUpdated reports that.
+ */
 function staleTenantsWarning(o: Observed): NetworkPolicyWarning | undefined {
   const refused = o.earlier?.refusedInBackground?.find(({ target }) => target === policyNameOf(o));
   if (refused === undefined || o.grants !== undefined) return undefined;

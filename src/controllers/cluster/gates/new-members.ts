@@ -11,12 +11,12 @@ import type { Bootstrap } from '../steps/cluster.ts';
 import { departureOf, isPermanentlyLost } from './leaving.ts';
 import { versionAllowedNow } from './version-gate.ts';
 
-// Capacity for Pods: room on a node, and room in a quota. A new member must never take the capacity that an existing member needs, also
-// without quorum.
+// Capacity for Pods: room on a node, and room in a quota. A new member must never take the capacity that an existing
+// member needs, also without quorum.
 
 /**
- * Whether a new member has yet to join the etcd cluster. Without a membership list (no quorum), that is a member without a ticket (startup ConfigMap).
- * The members that bootstrap the cluster never count.
+ * Whether a new member has yet to join the etcd cluster. Without a membership list (no quorum), that is a member
+ * without a ticket (startup ConfigMap). The members that bootstrap the cluster never count.
  */
 export function isYetToJoin(o: Observed, m: ObservedMember): boolean {
   if (o.membership.known) return isNewMember(o, m);
@@ -48,15 +48,17 @@ export const areAllMembersScheduled = (o: Observed): boolean =>
 const isScheduledOrNeedsNoPod = (o: Observed, m: ObservedMember): boolean =>
   m.pod === undefined ? !mayHavePod(o, m) : m.pod.node !== undefined && !isVacatingNode(o, m);
 
-/** Whether the Pod is terminating, so that the member's next Pod needs the same capacity. A dead node has none to free. */
+/**
+ * Whether the Pod is terminating, so that the member's next Pod needs the same capacity. A dead node has none to free.
+ */
 const isVacatingNode = (o: Observed, m: ObservedMember): boolean => m.pod?.deleting === true && !isOnDeadNode(o, m);
 
 // The version with which a new member starts.
 
 /**
- * The etcd version for a new member. The replacement of an outdated member has the next version. Other new members have the oldest version of the voters
- * that stay: all members can talk to it. Voters that leave do not count, because the cluster version can rise without them. If a voter is changing its
- * version, the newer one counts.
+ * The etcd version for a new member. The replacement of an outdated member has the next version. Other new members have
+ * the oldest version of the voters that stay: all members can talk to it. Voters that leave do not count, because the
+ * cluster version can rise without them. If a voter is changing its version, the newer one counts.
  */
 export function versionForNewMember(o: Observed): string | undefined {
   const voters = o.members.filter((m) => isVoter(m) && m.latch.version !== undefined);

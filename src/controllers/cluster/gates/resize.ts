@@ -1,5 +1,7 @@
-// In-place Pod resize, the part of a rollout that restarts nobody: running Pods get changed `resources`, one at a time. Pure.
-// Danger avoided: a lower memory limit makes the kernel kill several members at once. The rule `rollout` treats it like a restart.
+// In-place Pod resize, the part of a rollout that restarts nobody: running Pods get changed `resources`, one at a time.
+// Pure.
+// Danger avoided: a lower memory limit makes the kernel kill several members at once. The rule `rollout` treats it like
+// a restart.
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isHealthy, isOnDeadNode, isVoter, leaderOf, voterCount } from '../assess/members.ts';
 import { isOutdated, nextPodHash } from '../assess/outdated.ts';
@@ -63,13 +65,17 @@ function recordAppliedResize(o: Observed, { m, fields }: MemberResize): RuleVerd
   ]);
 }
 
-/** The record of a completed in-place Pod resize: the present time, and the container ID at its start. Undefined if no resize is open, or it was refused. */
+/**
+ * The record of a completed in-place Pod resize: the present time, and the container ID at its start. Undefined if no
+ * resize is open, or it was refused.
+ */
 const resizeRecordOf = ({ now }: Observed, facts: ResourceFacts | undefined) =>
   facts?.open === undefined || facts.refusal !== undefined ? undefined : { at: now, container: facts.open.container };
 
 /**
- * Starts a resize that does not lower memory. It cannot kill a process, so it needs no maintenance window and no spare member: more memory can be what a
- * failing cluster needs. But it stops when a member with the new spec does not work, for example with too little CPU.
+ * Starts a resize that does not lower memory. It cannot kill a process, so it needs no maintenance window and no spare
+ * member: more memory can be what a failing cluster needs. But it stops when a member with the new spec does not work,
+ * for example with too little CPU.
  */
 export function startSafeResize(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const due = resizesOf(o, behind).find(
@@ -81,7 +87,10 @@ export function startSafeResize(o: Observed, behind: readonly ObservedMember[]):
     : requestResize(o, due, behind);
 }
 
-/** Starts a resize that can kill the member, such as a lower memory limit. The caller has checked that the cluster can spare the member. */
+/**
+ * Starts a resize that can kill the member, such as a lower memory limit. The caller has checked that the cluster can
+ * spare the member.
+ */
 export function startDisruptiveResize(
   o: Observed,
   m: ObservedMember,
@@ -96,7 +105,10 @@ export function startDisruptiveResize(
   );
 }
 
-/** Waits until the previous member has run with its lower memory limit for 30 s: a limit that is too low kills etcd only when its heap grows. */
+/**
+ * Waits until the previous member has run with its lower memory limit for 30 s: a limit that is too low kills etcd only
+ * when its heap grows.
+ */
 function waitAfterPreviousResize(o: Observed, next: ObservedMember): RuleVerdict | undefined {
   const untilOf = ({ pod }: ObservedMember): number => {
     const { resized, startedAt = 0 } = pod?.resources ?? {};
@@ -112,8 +124,8 @@ function waitAfterPreviousResize(o: Observed, next: ObservedMember): RuleVerdict
 const resizeSoakMs = 30_000;
 
 /**
- * The steps that resize a member's Pod in place. They first record the resize in an annotation: without that, the new resources would look like those of
- * an autoscaler, and stay if the spec is set back.
+ * The steps that resize a member's Pod in place. They first record the resize in an annotation: without that, the new
+ * resources would look like those of an autoscaler, and stay if the spec is set back.
  */
 function requestResize(
   o: Observed,

@@ -1,4 +1,5 @@
-// Which member restarts next, and why it waits: the PodDisruptionBudget, a cordoned node, a maintenance window, or a wrong image. Pure.
+// Which member restarts next, and why it waits: the PodDisruptionBudget, a cordoned node, a maintenance window, or a
+// wrong image. Pure.
 import { rfc3339 } from '../../../values/time.ts';
 import { reachableAnswerOf, isOnCordonedNode, isVoter, leaderOf } from '../assess/members.ts';
 import { isOutdated, needsNewPod } from '../assess/outdated.ts';
@@ -30,13 +31,14 @@ export function nextToUpdate(o: Observed): ObservedMember | undefined {
 
 // Whether the PodDisruptionBudget allows the restart of a member that works, and how its Pod ends.
 //
-// The API server allows no eviction while another Pod is not Ready, also if etcd serves there again. The operator knows that from etcd, so it
-// does not wait for the kubelet. First it counts the disruption in the budget, as the API server does. From then on, no other tool can evict a
-// Pod. At its next observation it deletes the Pod, if all other members still serve.
+// The API server allows no eviction while another Pod is not Ready, also if etcd serves there again. The operator knows
+// that from etcd, so it does not wait for the kubelet. First it counts the disruption in the budget, as the API server
+// does. From then on, no other tool can evict a Pod. At its next observation it deletes the Pod, if all other members
+// still serve.
 
 /**
- * Waits while the PodDisruptionBudget forbids the restart: another tool can be evicting a Pod right now. An eviction would be refused, with a less
- * helpful message.
+ * Waits while the PodDisruptionBudget forbids the restart: another tool can be evicting a Pod right now. An eviction
+ * would be refused, with a less helpful message.
  */
 export function waitForBudget(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   if (!isBudgetCurrent(o))
@@ -64,7 +66,9 @@ const disruptedPodNames = ({ budget }: Observed): readonly string[] => Object.ke
 /** Whether the PodDisruptionBudget counts this member, and no other, as disrupted. */
 const isOnlyDisruptedPod = (o: Observed, m: ObservedMember): boolean => disruptedPodNames(o).join() === m.name;
 
-/** Whether only an unready Pod exhausts the budget: no eviction is under way, and clients still reach another member. */
+/**
+ * Whether only an unready Pod exhausts the budget: no eviction is under way, and clients still reach another member.
+ */
 function isBudgetExhaustedByUnreadyPod(o: Observed, m: ObservedMember): boolean {
   const voters = o.members.filter(isVoter);
   const ready = voters.filter(({ pod }) => pod?.ready === true);
@@ -83,7 +87,10 @@ function isEvictable(o: Observed, m: ObservedMember): boolean {
   return currentHealthy >= desiredHealthy && currentHealthy <= o.members.filter(({ pod }) => pod?.ready).length;
 }
 
-/** Evicts the Pod. If that is not possible, first counts the disruption in the budget, and deletes the Pod at the next observation. */
+/**
+ * Evicts the Pod. If that is not possible, first counts the disruption in the budget, and deletes the Pod at the next
+ * observation.
+ */
 export const endPodWithinBudget =
   (o: Observed): EndPod =>
   (m) => {
@@ -116,8 +123,8 @@ export function waitForUncordon(o: Observed, m: ObservedMember): Held | undefine
 // Whether changes wait for a window of `spec.maintenance`. Repairs never ask.
 
 /**
- * Waits for the next maintenance window; undefined while changes are allowed. `message`: what waits. `meanwhile`: another sentence about the time until
- * the window opens.
+ * Waits for the next maintenance window; undefined while changes are allowed. `message`: what waits. `meanwhile`:
+ * another sentence about the time until the window opens.
  */
 export function waitForMaintenanceWindow(o: WindowInputs, message: string, meanwhile = ''): RuleVerdict | undefined {
   const closed = windowClosedNow(o);
@@ -135,8 +142,8 @@ export function waitForMaintenanceWindow(o: WindowInputs, message: string, meanw
 // Members whose image contains another version of etcd than the operator chose.
 
 /**
- * Says so if the member runs another etcd version than intended. The tag of an image can name another version than the image contains, or somebody
- * changed the image in the Pod.
+ * Says so if the member runs another etcd version than intended. The tag of an image can name another version than the
+ * image contains, or somebody changed the image in the Pod.
  */
 export function describeVersionMismatch(o: Observed, m: ObservedMember): string | undefined {
   const running = reachableAnswerOf(m)?.version;
@@ -152,8 +159,8 @@ interface WrongImageDiagnosis {
 }
 
 /**
- * Tells a mislabelled image from one that somebody changed in the Pod. `wrong`: members that run a wrong version. A new Pod has the image of the spec
- * again.
+ * Tells a mislabelled image from one that somebody changed in the Pod. `wrong`: members that run a wrong version. A new
+ * Pod has the image of the spec again.
  */
 export function diagnoseWrongImage(o: Observed, wrong: readonly ObservedMember[]): WrongImageDiagnosis {
   const changed = wrong.find(({ pod }) => pod?.imageReplaced === true);

@@ -1,4 +1,5 @@
-// What a new cluster says while objects of an earlier one are in its way. Each advice names only choices that work. Pure.
+// What a new cluster says while objects of an earlier one are in its way. Each advice names only choices that work.
+// Pure.
 import { bootstrapRestoreOf } from '../../../crd/helpers/from-backup.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import { formatShortList } from '../../../values/sentence.ts';

@@ -1,4 +1,5 @@
-// The type of a rule, and the verdicts that it can return. A rule reads one observation and nothing else. plan.ts says when it is evaluated.
+// The type of a rule, and the verdicts that it can return. A rule reads one observation and nothing else. plan.ts says
+// when it is evaluated.
 import type { Reason } from '../../../crd/reasons.ts';
 import type { Progress } from '../../../crd/schema/progress.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -102,11 +103,15 @@ export function actIfAny(
   return first === undefined ? undefined : act(reason, message, [first, ...rest], details);
 }
 
-/** Marks a rule's steps as low priority, because nothing depends on them: while any request is refused, all later rules go first. */
+/**
+ * Marks a rule's steps as low priority, because nothing depends on them: while any request is refused, all later rules
+ * go first.
+ */
 export const withLowPriority = (act: Act | undefined): Act | undefined =>
   act === undefined ? act : { ...act, yields: true };
 
-// Needs are the preconditions of rules. A verdict names the unmet ones, and the rules that have them are skipped for this observation.
+// Needs are the preconditions of rules. A verdict names the unmet ones, and the rules that have them are skipped for
+// this observation.
 
 /** The preconditions that rules can require, each with the description of the state in which it is met. */
 export const needs = {
@@ -136,5 +141,8 @@ export const needs = {
 /** The name of a precondition of rules. */
 export type Need = keyof typeof needs;
 
-/** The preconditions of rules that a verdict reports as unmet. `everything`: all later rules are skipped, whatever they need. */
+/**
+ * The preconditions of rules that a verdict reports as unmet. `everything`: all later rules are skipped, whatever they
+ * need.
+ */
 export type UnmetNeeds = readonly Need[] | 'everything';

@@ -7,8 +7,8 @@ import { kubectl } from './commands.ts';
 import { wait, type Held } from './rule.ts';
 
 /**
- * Reports a wait with the reason MembersSlow if at least `needed` voters accept connections but answer too slowly. Not if a voter lacks a leader, or
- * names one that is gone: reads time out during an election too.
+ * Reports a wait with the reason MembersSlow if at least `needed` voters accept connections but answer too slowly. Not
+ * if a voter lacks a leader, or names one that is gone: reads time out during an election too.
  */
 export function waitForSlowMembers(o: Observed, voters: readonly ObservedMember[], needed: number): Held | undefined {
   const slow = voters.filter(isSlow);
@@ -39,7 +39,10 @@ const seemToServe = (members: readonly ObservedMember[]): boolean =>
 export const describeClientImpact = (members: readonly ObservedMember[]): string =>
   seemToServe(members) ? 'Clients are probably not affected.' : 'Clients are probably affected too.';
 
-/** The sentence on clients while these members do not answer. The Pods of a failed node stay ready for about a minute, but several nodes rarely fail at once. */
+/**
+ * The sentence on clients while these members do not answer. The Pods of a failed node stay ready for about a minute,
+ * but several nodes rarely fail at once.
+ */
 export const describeImpactOfSilence = (members: readonly ObservedMember[]): string =>
   seemToServe(members) && new Set(members.map(({ pod }) => pod?.node)).size === 1
     ? 'If the node has just failed, clients are affected too.'

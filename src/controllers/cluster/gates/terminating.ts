@@ -5,8 +5,8 @@ import type { Observed } from '../observed/observed.ts';
 import { kubectl } from './commands.ts';
 import { wait, type Held, type UnmetNeeds } from './rule.ts';
 
-// Deleted Pods that stay, because their node does not answer. The operator never force-deletes them: two processes could then run as one
-// member.
+// Deleted Pods that stay, because their node does not answer. The operator never force-deletes them: two processes
+// could then run as one member.
 
 /** Anything that can have a Pod on a node: an etcd member, or the restore of a snapshot. */
 interface PodHolder {
@@ -38,7 +38,10 @@ const isNodeUnresponsive = ({ nodes }: Observed, node: string): boolean =>
 
 // The wait for an earlier cluster with the same name that is still being deleted.
 
-/** Waits until the objects of an earlier cluster with this name are deleted. `objects`: as kubectl takes them, for example `pod/shop-abcde`. */
+/**
+ * Waits until the objects of an earlier cluster with this name are deleted. `objects`: as kubectl takes them, for
+ * example `pod/shop-abcde`.
+ */
 export const waitForOldCluster = (o: Observed, objects: readonly string[], unmet: UnmetNeeds): Held =>
   wait(
     'WaitingForOldCluster',

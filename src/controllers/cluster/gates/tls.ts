@@ -6,12 +6,16 @@ import { kubectl } from './commands.ts';
 import { stalled, wait, type Held, type UnmetNeeds } from './rule.ts';
 import { describeClientImpact } from './slow-members.ts';
 
-// What the controller of certificates has found wrong in a Secret. Members then wait for certificates, or keep those that they have.
+// What the controller of certificates has found wrong in a Secret. Members then wait for certificates, or keep those
+// that they have.
 
 /** The status text on how often the operator reads a wrong TLS Secret again. */
 const secretRecheckMessage = 'The operator reads the Secret again every 10 s.';
 
-/** A wait or stall if certificates cannot be issued, or a TLS Secret is wrong. `unmet`: absent if all certificates exist. */
+/**
+ * A wait or stall if certificates cannot be issued, or a TLS Secret is wrong. `unmet`: absent if all certificates
+ * exist.
+ */
 export const reportCertificateProblem = (o: Observed, unmet?: UnmetNeeds): Held | undefined =>
   stallOnIssuanceRefusal(o, unmet) ?? reportWrongSecret(o, unmet);
 
@@ -49,9 +53,13 @@ function stallOnIssuanceRefusal(o: Observed, unmet: UnmetNeeds = []): Held | und
   });
 }
 
-// Members that end connections of the operator because of TLS. Then the network works, and clients probably have the same problem.
+// Members that end connections of the operator because of TLS. Then the network works, and clients probably have the
+// same problem.
 
-/** Stalls if TLS keeps the operator from the members. `members`: those that run, and do not answer. Undefined: none of them has a problem with TLS. */
+/**
+ * Stalls if TLS keeps the operator from the members. `members`: those that run, and do not answer. Undefined: none of
+ * them has a problem with TLS.
+ */
 export function stallOnTLSFailure(
   o: Observed,
   members: readonly ObservedMember[],

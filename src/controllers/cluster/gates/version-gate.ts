@@ -50,10 +50,16 @@ export const versionAllowedNow = (o: Observed, m: ObservedMember): string | unde
   return path === undefined || isVersionHeld(o) ? m.latch.version : path.path[0];
 };
 
-/** Whether an unmet precondition of a version change, or the snapshot before it, keeps all members at their etcd version. */
+/**
+ * Whether an unmet precondition of a version change, or the snapshot before it, keeps all members at their etcd
+ * version.
+ */
 export const isVersionHeld = (o: Observed): boolean => versionGate(o) !== undefined || snapshotGate(o) !== undefined;
 
-/** What the operator must do or wait for before a member changes its version. Undefined: nothing, or no member changes its version. */
+/**
+ * What the operator must do or wait for before a member changes its version. Undefined: nothing, or no member changes
+ * its version.
+ */
 export const versionGate: (o: Observed) => RuleVerdict | undefined = memoizeByObject((o) => {
   const path = activeUpgradePath(o);
   return path === undefined ? undefined : gateVersionChange(o, path);
@@ -62,7 +68,10 @@ export const versionGate: (o: Observed) => RuleVerdict | undefined = memoizeByOb
 /** X.Y of a version, or the version itself if the operator does not know that minor. */
 const minorOrVersion = (version: string): string => minorOf(version) ?? version;
 
-/** Compares the next version with the cluster version, and applies the gate for an upgrade, a downgrade or the same minor. */
+/**
+ * Compares the next version with the cluster version, and applies the gate for an upgrade, a downgrade or the same
+ * minor.
+ */
 function gateVersionChange(o: Observed, path: UpgradePath): RuleVerdict | undefined {
   const to = path.path[0] ?? path.from;
   const silent = healthyVoters(o).filter((m) => clusterVersionOf(m) === undefined);
@@ -106,8 +115,9 @@ function gateUpgrade(o: Observed, path: UpgradePath, { to, clusterVersion }: Min
 }
 
 /**
- * Holds back a version change while an outdated recorder (the agent of the continuous backup) could crash members before 3.4.31. The history controller
- * replaces it within seconds, but `version` can change together with the operator.
+ * Holds back a version change while an outdated recorder (the agent of the continuous backup) could crash members
+ * before 3.4.31. The history controller replaces it within seconds, but `version` can change together with the
+ * operator.
  */
 function waitForRecorderUpdate(o: Observed, path: UpgradePath): RuleVerdict | undefined {
   const isAtRisk = o.members.flatMap(versionsOf).some(panicsOnAuthStatus);
@@ -119,7 +129,10 @@ function waitForRecorderUpdate(o: Observed, path: UpgradePath): RuleVerdict | un
   };
 }
 
-/** The gate for a target with the minor of the cluster version. Members that run a newer minor go down: in a downgrade, or back from an unfinished upgrade. */
+/**
+ * The gate for a target with the minor of the cluster version. Members that run a newer minor go down: in a downgrade,
+ * or back from an unfinished upgrade.
+ */
 function gateWithinClusterVersion(o: Observed, path: UpgradePath, to: string): RuleVerdict | undefined {
   const above = voters(o).filter((m) => isMinorAbove(runningVersionOf(m) ?? to, to));
   if (above.length === 0) return undefined;
@@ -137,7 +150,9 @@ function gateWithinClusterVersion(o: Observed, path: UpgradePath, to: string): R
   return resetRaftSnapshotLatches(o, to);
 }
 
-/** What must happen before members go to a minor below the cluster version. Ends with enabling the downgrade in etcd. */
+/**
+ * What must happen before members go to a minor below the cluster version. Ends with enabling the downgrade in etcd.
+ */
 function gateDowngrade(o: Observed, path: UpgradePath, to: string): RuleVerdict | undefined {
   if (isDowngradeEnabledTo(o, to))
     return waitForVersionChange(path, `etcd is about to lower the cluster version to ${minorOrVersion(to)}`);
@@ -174,14 +189,17 @@ export function cancelDowngrade(
 /** Whether etcd has a downgrade enabled to the minor of this version. */
 const isDowngradeEnabledTo = (o: Observed, to: string): boolean => downgradeTo(o) === minorOrVersion(to);
 
-/** The etcd version that the member reports, or else the one recorded in the annotations of its PVC or Pod (its latch). */
+/**
+ * The etcd version that the member reports, or else the one recorded in the annotations of its PVC or Pod (its latch).
+ */
 const runningVersionOf = (m: ObservedMember): string | undefined => reachableAnswerOf(m)?.version ?? m.latch.version;
 /** Whether this etcd version is older than 3.6. */
 const isBefore36 = (version: string): boolean => isMinorAbove('3.6.0', version);
 
 /**
- * Whether the member's storage version allows a start with version `to`. etcd does not start on data of a newer format. 3.5 does not report its format.
- * False for a member that does not answer: the member has perhaps not heard of the lower cluster version.
+ * Whether the member's storage version allows a start with version `to`. etcd does not start on data of a newer format.
+ * 3.5 does not report its format. False for a member that does not answer: the member has perhaps not heard of the
+ * lower cluster version.
  */
 function isStorageReadableBy(m: ObservedMember, to: string): boolean {
   const answer = reachableAnswerOf(m);
@@ -232,12 +250,15 @@ function forceRaftSnapshots(
   );
 }
 
-/** The most raft log entries that one step writes to force a raft snapshot. More take longer than a step is allowed to take. */
+/**
+ * The most raft log entries that one step writes to force a raft snapshot. More take longer than a step is allowed to
+ * take.
+ */
 const maxEntriesPerStep = 5_000;
 
 /**
- * Invalidates the recorded raft snapshots before a change to a version below 3.6. A member of 3.5 writes to the log of all members, so they prove
- * nothing any more.
+ * Invalidates the recorded raft snapshots before a change to a version below 3.6. A member of 3.5 writes to the log of
+ * all members, so they prove nothing any more.
  */
 function resetRaftSnapshotLatches(o: Observed, to: string): RuleVerdict | undefined {
   if (!isBefore36(to)) return undefined;
@@ -262,8 +283,8 @@ export const snapshotGate: (o: Observed) => RuleVerdict | undefined = memoizeByO
 });
 
 /**
- * Takes the snapshot again before the next maintenance window, if it would be too old there. Otherwise a snapshot that takes longer than the window
- * would never count.
+ * Takes the snapshot again before the next maintenance window, if it would be too old there. Otherwise a snapshot that
+ * takes longer than the window would never count.
  */
 export function renewSnapshotBeforeWindow(o: Observed): RuleVerdict | undefined {
   const { completedAt, createdAt } = o.versionSnapshot ?? {};
@@ -277,8 +298,8 @@ export function renewSnapshotBeforeWindow(o: Observed): RuleVerdict | undefined 
 }
 
 /**
- * The margin after a maintenance window opens, for which the snapshot before a version change must still be recent enough. It covers the reconcile of an
- * idle cluster, and the checks that come before the snapshot.
+ * The margin after a maintenance window opens, for which the snapshot before a version change must still be recent
+ * enough. It covers the reconcile of an idle cluster, and the checks that come before the snapshot.
  */
 const windowMarginMs = 600_000;
 
@@ -294,11 +315,17 @@ function wantsVersionSnapshot({ cluster: { spec } }: Observed): boolean {
   return snapshotBefore === 'Always' || (snapshotBefore === 'IfDestination' && spec.backup?.destination !== undefined);
 }
 
-/** Whether an etcd version change is under way: a downgrade is enabled, or voters differ in version. It must then no longer wait for a backup. */
+/**
+ * Whether an etcd version change is under way: a downgrade is enabled, or voters differ in version. It must then no
+ * longer wait for a backup.
+ */
 const hasVersionChangeBegun = (o: Observed): boolean =>
   downgradeTo(o) !== undefined || new Set(voters(o).flatMap(versionsOf)).size > 1;
 
-/** Whether the EtcdSnapshot before a version change has failed for good, or is older than a day, for example because the rollout was paused after it. */
+/**
+ * Whether the EtcdSnapshot before a version change has failed for good, or is older than a day, for example because the
+ * rollout was paused after it.
+ */
 const needsNewSnapshot = ({ now }: Observed, { state, completedAt = now }: VersionSnapshot): boolean =>
   state === 'over' || now - completedAt > dayMs;
 
@@ -330,13 +357,16 @@ function waitForSnapshot(o: Observed, { from, path }: UpgradePath, { name, troub
     : wait('WaitingForBackup', message, { next, action });
 }
 
-/** The name of the EtcdSnapshot before a version change. It is derived from the change, so that a restarted operator creates the same one. */
+/**
+ * The name of the EtcdSnapshot before a version change. It is derived from the change, so that a restarted operator
+ * creates the same one.
+ */
 const versionSnapshotName = ({ name, uid }: ClusterName, change: readonly unknown[]): string =>
   `${versionSnapshotPrefix(name)}${hash([uid, ...change]).slice(0, 5)}`;
 
 /**
- * The EtcdSnapshot before a version change. It outlives its cluster, so it has no owner, and no label by which another tool would delete it. The
- * destination and the recipients are those of the cluster.
+ * The EtcdSnapshot before a version change. It outlives its cluster, so it has no owner, and no label by which another
+ * tool would delete it. The destination and the recipients are those of the cluster.
  */
 function desiredVersionSnapshot(cluster: ClusterName, name: string): EtcdSnapshot {
   const { labels, annotations } = withInherited(cluster);

@@ -1,5 +1,6 @@
 // A member leaves the client Service before the operator restarts or removes it. Pure.
-// Danger avoided: a proxy sends a connection to a member that has stopped, and the refused client backs off for seconds.
+// Danger avoided: a proxy sends a connection to a member that has stopped, and the refused client backs off for
+// seconds.
 import { rfc3339 } from '../../../values/time.ts';
 import { formatMemberNames, healthyVoters, isVoter, voterCount, voters } from '../assess/members.ts';
 import { hasTimerLasted, timerStartedAt, unreadyTimer } from '../assess/timers.ts';

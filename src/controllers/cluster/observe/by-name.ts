@@ -1,4 +1,5 @@
-// Reads after the labelled objects are known: volumes, nodes, classes, the admission policy, schedules, snapshots, and missing PVCs and Pods.
+// Reads after the labelled objects are known: volumes, nodes, classes, the admission policy, schedules, snapshots, and
+// missing PVCs and Pods.
 import { bootstrapRestoreOf } from '../../../crd/helpers/from-backup.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import type { Destination } from '../../../crd/schema/destination.ts';
@@ -84,8 +85,8 @@ export interface RelatedToRead {
 }
 
 /**
- * Reads volumes, nodes, StorageClasses, the admission policy and schedules. All but the last are cluster-wide: an operator that is installed for some
- * namespaces is not allowed to read them, and works without them.
+ * Reads volumes, nodes, StorageClasses, the admission policy and schedules. All but the last are cluster-wide: an
+ * operator that is installed for some namespaces is not allowed to read them, and works without them.
  */
 export async function observeRelated(
   kube: Kube,
@@ -122,8 +123,8 @@ export const readVolumes = (kube: Kube, names: readonly string[], known: Related
   });
 
 /**
- * Lists the schedules of the cluster. Without the CRD of schedules, without the permission to list them, or with too many, the operator works as if there
- * were none: repairs go on.
+ * Lists the schedules of the cluster. Without the CRD of schedules, without the permission to list them, or with too
+ * many, the operator works as if there were none: repairs go on.
  */
 async function observeSchedules(kube: Kube, { namespace, name }: Required<Name>): Promise<readonly ScheduleFacts[]> {
   const where = ({ metadata, spec }: EtcdSnapshotSchedule) => spec.clusterName === name && !metadata?.deletionTimestamp;
@@ -134,7 +135,10 @@ async function observeSchedules(kube: Kube, { namespace, name }: Required<Name>)
   return (found?.items ?? []).map(scheduleFacts).toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Reads the EtcdSnapshot taken before an etcd version change, which `status.rollout` names. No watch reports it, so each observation reads it. */
+/**
+ * Reads the EtcdSnapshot taken before an etcd version change, which `status.rollout` names. No watch reports it, so
+ * each observation reads it.
+ */
 export async function observeVersionSnapshot(
   kube: Kube,
   { metadata, status }: EtcdCluster,
@@ -146,8 +150,8 @@ export async function observeVersionSnapshot(
 }
 
 /**
- * Reads whether the namespace is terminating, if there is a sign of that. Kubernetes deletes the EtcdCluster last, if Pods take their time. Until then,
- * members go away, and it refuses each new object.
+ * Reads whether the namespace is terminating, if there is a sign of that. Kubernetes deletes the EtcdCluster last, if
+ * Pods take their time. Until then, members go away, and it refuses each new object.
  */
 export async function observeNamespace(
   kube: Kube,
@@ -163,7 +167,10 @@ export async function observeNamespace(
     : {};
 }
 
-/** Gets each object by its name. Throws a KubeError if the operator is not allowed to read an object: otherwise it would take the object for lost. */
+/**
+ * Gets each object by its name. Throws a KubeError if the operator is not allowed to read an object: otherwise it would
+ * take the object for lost.
+ */
 export function findByName<T extends KubeObject>(
   kube: Kube,
   kind: Kind<T>,
@@ -173,7 +180,10 @@ export function findByName<T extends KubeObject>(
   return readEachName(names, (name) => orGone(kube.get(kind, { namespace, name })));
 }
 
-/** Reads the logs of image Pods. A log that the operator cannot read is no error: only decisions that need the log have to wait. */
+/**
+ * Reads the logs of image Pods. A log that the operator cannot read is no error: only decisions that need the log have
+ * to wait.
+ */
 export async function readLogs(kube: Kube, all: readonly LogsToRead[]): Promise<ImagePodLogs> {
   const logs = all.map(async ({ pod, containers }) => {
     const { uid = '', namespace = '', name = '' } = pod.metadata ?? {};
@@ -236,8 +246,8 @@ const mapValues = <T, U>(all: Readonly<Record<string, T>>, map: (value: T) => U)
   Object.fromEntries(Object.entries(all).map(([name, value]) => [name, map(value)]));
 
 /**
- * Whether an admission policy enforces deletion protection. An undefined list: the operator is not allowed to read it. A binding that only warns or audits
- * refuses nothing.
+ * Whether an admission policy enforces deletion protection. An undefined list: the operator is not allowed to read it.
+ * A binding that only warns or audits refuses nothing.
  */
 export function protectionOf(
   policies: readonly AdmissionPolicy[] | undefined,
@@ -252,7 +262,8 @@ export function protectionOf(
   return isEnforced ? 'enforced' : 'absent';
 }
 
-// Reads what a new cluster is restored from. The operator does not watch snapshots for this, so observations read again.
+// Reads what a new cluster is restored from. The operator does not watch snapshots for this, so observations read
+// again.
 
 /** Reads the agent program and the snapshot that a restore needs. Undefined if no data is to be restored. */
 export async function observeRestore(
@@ -292,7 +303,10 @@ function findLastResort(
   });
 }
 
-/** Chooses the snapshot to restore when all data is lost, and says whether it is from before the last recovery of quorum. */
+/**
+ * Chooses the snapshot to restore when all data is lost, and says whether it is from before the last recovery of
+ * quorum.
+ */
 function lastResortSource(
   snapshots: readonly EtcdSnapshot[],
   status: EtcdClusterStatus,
@@ -313,8 +327,8 @@ const isAllDataLost = ({ quorumLoss, plan }: NonNullable<EtcdCluster['status']>)
   quorumLoss === undefined ? plan?.reason === 'QuorumLost' : quorumLoss.survivors.length + quorumLoss.away.length === 0;
 
 /**
- * Whether the status says that quorum is lost, or being recovered. A restore then needs only the agent, because the data comes from an old member,
- * unless no data is left.
+ * Whether the status says that quorum is lost, or being recovered. A restore then needs only the agent, because the
+ * data comes from an old member, unless no data is left.
  */
 const isWithoutQuorum = (status: EtcdCluster['status']): boolean =>
   status?.quorumLoss !== undefined ||

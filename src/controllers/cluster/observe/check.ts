@@ -33,7 +33,10 @@ export async function observeCheckLeftovers(
   }
 }
 
-/** After this time a terminating agent Pod counts as stopped. Longer than the longest test. A Pod on a dead node never ends. */
+/**
+ * After this time a terminating agent Pod counts as stopped. Longer than the longest test. A Pod on a dead node never
+ * ends.
+ */
 const maxAgentTerminationMs = 15 * 60_000;
 
 /** Whether the agent Pod of a CheckPerformance can still write keys to etcd. */

@@ -1,4 +1,5 @@
-// Finds different data without an alarm, and without cost for clients: each voter keeps a hash of its data at each compaction.
+// Finds different data without an alarm, and without cost for clients: each voter keeps a hash of its data at each
+// compaction.
 import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
 import type { DataHash, Endpoint, Etcd } from '../../../etcd/etcd.ts';
 import { keepsCompactionHashes } from '../assess/hash-compaction.ts';

@@ -56,8 +56,8 @@ function nextComparison(o: Observed, hashes: Hashes, last?: HashComparison): Has
 }
 
 /**
- * Encodes which voters have equal hashes. `001`: only the last voter has other data. Empty: the answers are not comparable. Undefined: not all of these
- * voters were asked.
+ * Encodes which voters have equal hashes. `001`: only the last voter has other data. Empty: the answers are not
+ * comparable. Undefined: not all of these voters were asked.
  */
 function agreementPattern(containers: readonly string[], hashes: Hashes): string | undefined {
   const all = containers.map((container) => hashes[container]);

@@ -3,8 +3,8 @@ import type { Observed } from '../observed/observed.ts';
 import type { LabelledObjects } from './kube.ts';
 
 /**
- * Asks for one of the slots that limit how many new clusters are created at once, and sets `waitsForTurn` if none is free. Only a cluster that never had
- * an object waits: one that finds PVCs of an earlier cluster brings data back.
+ * Asks for one of the slots that limit how many new clusters are created at once, and sets `waitsForTurn` if none is
+ * free. Only a cluster that never had an object waits: one that finds PVCs of an earlier cluster brings data back.
  */
 export function observeCreationSlot(
   takeTurn: ((key: string) => boolean) | undefined,

@@ -1,4 +1,5 @@
-// What an observation asks etcd: the state of each member, the membership list, and the users. A member that does not answer is no error.
+// What an observation asks etcd: the state of each member, the membership list, and the users. A member that does not
+// answer is no error.
 import { isSecretName } from '../../../crd/schema/patterns.ts';
 import { toEtcdEndpoint, toHex, type MemberTarget } from '../../../etcd/endpoint.ts';
 import type { Endpoint, Etcd, JoinProgress, MemberMetrics } from '../../../etcd/etcd.ts';
@@ -40,8 +41,8 @@ export async function observeEtcd(etcd: Etcd, asked: readonly MemberTarget[], wa
 }
 
 /**
- * Adds metrics of each voter, such as its connections, and why a member answers no client. A page of metrics is long, so this is
- * not for every observation.
+ * Adds metrics of each voter, such as its connections, and why a member answers no client. A page of metrics is long,
+ * so this is not for every observation.
  */
 export async function withMetrics(etcd: Etcd, asked: readonly MemberTarget[], reads: EtcdReads): Promise<EtcdReads> {
   const answers = await Promise.all(
@@ -125,7 +126,10 @@ interface MemberReply {
   readonly list?: VoterMemberList;
 }
 
-/** Fills in the leader's ID in the answers of members that demand a login. Without credentials, only the leader's own reply shows who leads. */
+/**
+ * Fills in the leader's ID in the answers of members that demand a login. Without credentials, only the leader's own
+ * reply shows who leads.
+ */
 function withLeader(replies: readonly MemberReply[]): readonly MemberReply[] {
   const leading = replies.find(({ list }) => list?.leads === true)?.answer;
   const leader = leading?.reachable === true ? leading.memberID : undefined;
@@ -161,7 +165,10 @@ async function queryVoter(etcd: Etcd, asked: MemberTarget, waitedMs: () => numbe
 
 type VoterCalls = Pick<Etcd, 'status' | 'members'>;
 
-/** Queries the state of a learner, by its metrics first: its client port is open before it serves clients, and a call would wait there. */
+/**
+ * Queries the state of a learner, by its metrics first: its client port is open before it serves clients, and a call
+ * would wait there.
+ */
 async function queryLearner(etcd: Etcd, asked: MemberTarget): Promise<MemberReply> {
   const progress = await etcd.progress(toEtcdEndpoint(asked));
   if (progress?.isCopying === true) return { name: asked.name, answer: copyingAnswer(asked, progress) };
@@ -180,7 +187,10 @@ async function queryLearner(etcd: Etcd, asked: MemberTarget): Promise<MemberRepl
     : queryAsUser(etcd, asked);
 }
 
-/** The "unreachable" query result for a learner that still receives the leader's data, with the bytes so far. Bytes over IPv6 are not counted. */
+/**
+ * The "unreachable" query result for a learner that still receives the leader's data, with the bytes so far. Bytes over
+ * IPv6 are not counted.
+ */
 const copyingAnswer = ({ host }: MemberTarget, { receivedBytes }: JoinProgress): MemberAnswer => ({
   reachable: false,
   why: 'it copies the data of the leader',
@@ -189,12 +199,15 @@ const copyingAnswer = ({ host }: MemberTarget, { receivedBytes }: JoinProgress):
 });
 
 /**
- * The short timeout of a call to a learner that has the data but does not serve clients yet. It usually does right afterwards, once it has published
- * itself through raft.
+ * The short timeout of a call to a learner that has the data but does not serve clients yet. It usually does right
+ * afterwards, once it has published itself through raft.
  */
 const announcementTimeoutMs = 100;
 
-/** Queries a member without credentials, for when somebody has turned authentication on and the member has no https. Returns `refused` if that fails. */
+/**
+ * Queries a member without credentials, for when somebody has turned authentication on and the member has no https.
+ * Returns `refused` if that fails.
+ */
 async function queryWithoutUser(etcd: Etcd, asked: MemberTarget, refused: MemberReply): Promise<MemberReply> {
   const { name } = asked;
   try {
@@ -224,12 +237,15 @@ async function queryAsUser(etcd: VoterCalls, asked: MemberTarget, milliseconds?:
 }
 
 /**
- * The timeout of the linearizable read while too few members run. A member can have a quorum that the operator does not see. Then it answers within
- * milliseconds.
+ * The timeout of the linearizable read while too few members run. A member can have a quorum that the operator does not
+ * see. Then it answers within milliseconds.
  */
 const noQuorumTimeoutMs = 500;
 
-/** Reads etcd's membership list from one member. The read is linearizable, so an answer proves that the member is connected to a quorum. */
+/**
+ * Reads etcd's membership list from one member. The read is linearizable, so an answer proves that the member is
+ * connected to a quorum.
+ */
 async function fetchMemberList(
   etcd: VoterCalls,
   at: Endpoint,
@@ -253,7 +269,10 @@ export interface VoterMemberList {
   readonly members: readonly ListedMember[];
 }
 
-/** The etcd membership list that most voters have; the leader breaks a tie. `why`: for the case that no voter has sent a list. */
+/**
+ * The etcd membership list that most voters have; the leader breaks a tie. `why`: for the case that no voter has sent a
+ * list.
+ */
 export function majorityMembership(lists: readonly VoterMemberList[], why: string): ObservedMembership {
   const [most] = [...lists].sort(
     (a, b) => countAgreeing(lists, b) - countAgreeing(lists, a) || Number(b.leads) - Number(a.leads),
@@ -301,8 +320,8 @@ function formatListedMember({ id, name, isLearner }: ListedMember): string {
 type AuthInputs = Pick<Observed, 'cluster' | 'members' | 'authNotes'>;
 
 /**
- * Reads the users and roles, and the versions of their Secrets. Undefined if etcd does not answer. etcd logs each request, so the result is cached while
- * nothing changes.
+ * Reads the users and roles, and the versions of their Secrets. Undefined if etcd does not answer. etcd logs each
+ * request, so the result is cached while nothing changes.
  */
 export async function observeAuth(
   sources: Sources,
@@ -323,8 +342,8 @@ export async function observeAuth(
 }
 
 /**
- * Chooses the serving member to ask for etcd's users and roles, preferably one with https: with authentication, etcd answers the operator only there.
- * Undefined for a cluster with neither https nor users.
+ * Chooses the serving member to ask for etcd's users and roles, preferably one with https: with authentication, etcd
+ * answers the operator only there. Undefined for a cluster with neither https nor users.
  */
 function memberForAuthQuery(asked: readonly MemberTarget[], o: AuthInputs): MemberTarget | undefined {
   const serving = asked.filter(({ name }) =>

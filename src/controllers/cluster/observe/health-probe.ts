@@ -1,5 +1,6 @@
 // The health probe of an idle cluster: one call to each member, and whether the answers match the last observation.
-// In rotation, one member reports its status: leader, alarms and sizes. The others answer a linearizable read of the membership list.
+// In rotation, one member reports its status: leader, alarms and sizes. The others answer a linearizable read of the
+// membership list.
 import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
 import type { MemberListEntry, EtcdStatus } from '../../../etcd/etcd.ts';
 import { deepEqual } from '../../../values/deep-equal.ts';
@@ -10,7 +11,10 @@ import type { Observed } from '../observed/observed.ts';
 import { lateCallMs } from '../observed/degraded.ts';
 import type { Sources } from './sources.ts';
 
-/** The input of the cheap health check of an idle cluster: its last observation, the members to ask, and a counter of probes. */
+/**
+ * The input of the cheap health check of an idle cluster: its last observation, the members to ask, and a counter of
+ * probes.
+ */
 export interface HealthProbe {
   /** The last observation, and the members that it has asked. */
   readonly observed: Observed;
@@ -19,10 +23,16 @@ export interface HealthProbe {
   readonly turn: number;
 }
 
-/** The timeout of the health probe of an idle cluster. Short, because a full observation follows a failure, and gives the member the normal timeout. */
+/**
+ * The timeout of the health probe of an idle cluster. Short, because a full observation follows a failure, and gives
+ * the member the normal timeout.
+ */
 const probeTimeoutMs = 1_000;
 
-/** Probes the members: true if all answers match the last observation. Resolves to false at the first answer that differs, fails or is late. */
+/**
+ * Probes the members: true if all answers match the last observation. Resolves to false at the first answer that
+ * differs, fails or is late.
+ */
 export function probeIsUnchanged(
   { etcd, waitedMs = () => 0 }: Sources,
   { observed: o, asked, turn }: HealthProbe,
@@ -49,7 +59,9 @@ export function probeIsUnchanged(
 const isSameList = (o: Observed, found: readonly MemberListEntry[]): boolean =>
   deepEqual(found.map(toListedMember), listedMembers(o));
 
-/** Whether a member's Status response matches the last observation, apart from raft indexes and size changes below 5 %. */
+/**
+ * Whether a member's Status response matches the last observation, apart from raft indexes and size changes below 5 %.
+ */
 function isSameStatus({ members }: Observed, { name }: MemberTarget, found: EtcdStatus): boolean {
   const member = members.find((m) => m.name === name);
   const before = member && reachableAnswerOf(member);

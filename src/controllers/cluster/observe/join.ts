@@ -1,4 +1,5 @@
-// Joins the reads of Kubernetes and of etcd into members: Pod, PVC and ticket by label, the membership list by peer URL. Pure.
+// Joins the reads of Kubernetes and of etcd into members: Pod, PVC and ticket by label, the membership list by peer
+// URL. Pure.
 import { labels } from '../../../crd/labels.ts';
 import { peerScheme } from '../../../etcd/tls-arguments.ts';
 import { hasNoOwner } from '../../../kube/objects.ts';
@@ -34,7 +35,10 @@ import type { KubeReads, LabelledObjects } from './kube.ts';
 export const hasClusterUID = (cluster: ClusterName) => (object: KubeObject) =>
   object.metadata?.labels?.[labels.clusterUID] === cluster.uid;
 
-/** The name of the member that an object belongs to. Empty if none: a clone of a member's object has the same labels, but another name. */
+/**
+ * The name of the member that an object belongs to. Empty if none: a clone of a member's object has the same labels,
+ * but another name.
+ */
 export function memberNameOfObject({ metadata }: KubeObject): string {
   const name = metadata?.labels?.[labels.member] ?? '';
   return metadata?.name === name || metadata?.name === ticketName(name) ? name : '';
@@ -72,7 +76,10 @@ interface MemberObjects {
   readonly service: Service | undefined;
 }
 
-/** Merges the Kubernetes objects of one member, its answer and its entry in the membership list into an `ObservedMember`. */
+/**
+ * Merges the Kubernetes objects of one member, its answer and its entry in the membership list into an
+ * `ObservedMember`.
+ */
 function joinMember(cluster: ClusterName, parts: MemberObjects, reads: KubeReads, etcd: EtcdReads): ObservedMember {
   const { name, claim, pod, imagePod, ticket, service } = parts;
   const latch = latchOf(claim ?? pod);
@@ -110,7 +117,10 @@ function withQuota(answer: MemberAnswer | undefined, pod: Pod | undefined): Memb
 const labelFacts = (cluster: ClusterName, name: string, object: KubeObject): { unlabelled?: true } =>
   hasLabels(object, memberLabels(cluster, name)) ? {} : { unlabelled: true };
 
-/** Sets `unlabelled` if a member label of a PVC is missing or wrong, unless it is being adopted: then it still has the UID of the old cluster. */
+/**
+ * Sets `unlabelled` if a member label of a PVC is missing or wrong, unless it is being adopted: then it still has the
+ * UID of the old cluster.
+ */
 const claimLabelFacts = (cluster: ClusterName, name: string, claim: Claim): { unlabelled?: true } =>
   [undefined, cluster.uid].includes(claim.metadata?.labels?.[labels.clusterUID])
     ? labelFacts(cluster, name, claim)
@@ -126,8 +136,8 @@ function volumeLeftOf({ cluster, volumes }: KubeReads, { name, claim }: MemberOb
 }
 
 /**
- * Marks the etcd container as waiting for its ticket (startup ConfigMap) before the kubelet reports that, if the image is on the node.
- * The operator can then write the ticket at once.
+ * Marks the etcd container as waiting for its ticket (startup ConfigMap) before the kubelet reports that, if the image
+ * is on the node. The operator can then write the ticket at once.
  */
 function earlyTicketFacts({ pod, ticket }: MemberObjects, { nodes }: KubeReads): Partial<Pick<PodFacts, 'container'>> {
   const image = pod && imageToStart(pod);
@@ -159,8 +169,8 @@ function restorePodOf(cluster: ClusterName, { restorePods }: KubeReads, name: st
 }
 
 /**
- * Builds the `ObservedMember` for the new member that an in-place restore fills while the old members still serve. Undefined once its PVC belongs to the
- * cluster.
+ * Builds the `ObservedMember` for the new member that an in-place restore fills while the old members still serve.
+ * Undefined once its PVC belongs to the cluster.
  */
 export function joinSuccessor(cluster: ClusterName, reads: KubeReads): ObservedMember | undefined {
   const { restore, bootstrap } = reads.cluster.status ?? {};
@@ -180,8 +190,8 @@ export function joinSuccessor(cluster: ClusterName, reads: KubeReads): ObservedM
 }
 
 /**
- * Finds the PVC of a member by its name, which is unique. Labels are not: a clone has the same, and a PVC that is being adopted still has the UID of the
- * old cluster.
+ * Finds the PVC of a member by its name, which is unique. Labels are not: a clone has the same, and a PVC that is being
+ * adopted still has the UID of the old cluster.
  */
 export const findMemberClaim = (reads: LabelledObjects, name: string): Claim | undefined =>
   reads.claims.find(({ metadata }) => metadata?.name === name);
@@ -192,7 +202,10 @@ function claimFoundByName({ found }: KubeReads, name: string): Claim | undefined
   return claim === 'gone' ? undefined : claim;
 }
 
-/** The member's Pod as a GET by name has found it, if this cluster owns it. A Pod without its labels still belongs to its owner. */
+/**
+ * The member's Pod as a GET by name has found it, if this cluster owns it. A Pod without its labels still belongs to
+ * its owner.
+ */
 function podFoundByName(cluster: ClusterName, { foundPods }: KubeReads, name: string): Pod | undefined {
   const pod = foundPods[name];
   return pod === undefined || pod === 'gone' || !isOwned(cluster, pod) ? undefined : pod;
@@ -203,8 +216,8 @@ const knownMembersOf = (membership: ObservedMembership): readonly ListedMember[]
   membership.known ? membership.members : [];
 
 /**
- * Finds a member in the membership list by its peer URL, otherwise by its ID. With a wrong cluster domain in the settings no URL matches, and clients
- * would lose all members.
+ * Finds a member in the membership list by its peer URL, otherwise by its ID. With a wrong cluster domain in the
+ * settings no URL matches, and clients would lose all members.
  */
 const findListedMember = (cluster: ClusterName, membership: ObservedMembership, name: string, id: string | undefined) =>
   knownMembersOf(membership).find((m) => memberNameFromPeerURLs(cluster, m) === name) ??
@@ -250,7 +263,10 @@ export const isForeign = (cluster: ClusterName, object: KubeObject): boolean =>
 export const isOwned = (cluster: ClusterName, { metadata }: KubeObject): boolean =>
   metadata?.ownerReferences?.some((owner) => owner.uid === cluster.uid) === true;
 
-/** Whether the object is an orphan of an earlier cluster with this name, which was deleted with cascade=orphan. It waits for a new owner. */
+/**
+ * Whether the object is an orphan of an earlier cluster with this name, which was deleted with cascade=orphan. It waits
+ * for a new owner.
+ */
 const isLeftByOldCluster = (cluster: ClusterName, object: KubeObject): boolean =>
   hasNoOwner(object) &&
   object.metadata?.labels?.[labels.managedBy] === 'etcd-operator' &&

@@ -78,8 +78,8 @@ export interface DeniedObservation {
 }
 
 /**
- * Reads the EtcdCluster and its labelled objects. Undefined if the EtcdCluster does not exist. Throws a KubeError if the API server does not answer.
- * `cached`: lists can come from its cache.
+ * Reads the EtcdCluster and its labelled objects. Undefined if the EtcdCluster does not exist. Throws a KubeError if
+ * the API server does not answer. `cached`: lists can come from its cache.
  */
 export async function observeLabelled(
   kube: Kube,
@@ -142,14 +142,20 @@ const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.r
 /** The EtcdCluster with all defaults filled into its spec. */
 const withAllDefaults = (cluster: EtcdCluster): EtcdCluster => ({ ...cluster, spec: withDefaults(cluster.spec) });
 
-/** Turns a missing permission or an exceeded limit into a result that the status reports. Rethrows any other error, which ends the reconcile. */
+/**
+ * Turns a missing permission or an exceeded limit into a result that the status reports. Rethrows any other error,
+ * which ends the reconcile.
+ */
 export function deniedOrThrow(cluster: EtcdCluster, error: unknown): DeniedObservation {
   if (isTooLarge(error) || (error instanceof KubeError && error.code === 'Forbidden'))
     return { cluster, denied: error };
   throw error;
 }
 
-/** Like `Promise.all` for Kubernetes reads, but merges all Forbidden errors into one that names each missing permission. Any other error wins. */
+/**
+ * Like `Promise.all` for Kubernetes reads, but merges all Forbidden errors into one that names each missing permission.
+ * Any other error wins.
+ */
 async function allPermitted<T extends readonly unknown[]>(reads: {
   readonly [K in keyof T]: Promise<T[K]>;
 }): Promise<T>;

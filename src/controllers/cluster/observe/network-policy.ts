@@ -1,4 +1,5 @@
-// Reads the NetworkPolicy of a cluster that enables one, or still has one. A read that fails is no error: a repair must not depend on it.
+// Reads the NetworkPolicy of a cluster that enables one, or still has one. A read that fails is no error: a repair must
+// not depend on it.
 import { KubeError } from '../../../errors.ts';
 import { orAbsent } from '../../../kube/absent.ts';
 import { networkPolicyKind, podKind } from '../../../kube/objects.ts';
@@ -31,8 +32,8 @@ export async function observeNetworkPolicy(
 }
 
 /**
- * Whether the last read of the NetworkPolicy can be reused: 5 minutes for our own, whose changes a watch reports if it is allowed. Else 30 s: nothing
- * reports a new permission, or a foreign policy.
+ * Whether the last read of the NetworkPolicy can be reused: 5 minutes for our own, whose changes a watch reports if it
+ * is allowed. Else 30 s: nothing reports a new permission, or a foreign policy.
  */
 const isPolicyCacheFresh = ({ at, live }: NetworkPolicyFacts, now: number): boolean =>
   Math.abs(now - at) < (live === undefined ? 30_000 : 300_000);
@@ -53,15 +54,15 @@ async function readPolicy(sources: Sources, o: Observed, known: NetworkPolicyFac
 }
 
 /**
- * Derives the selector of the operator's Pods. Throws if the operator cannot read its own Pod: a policy that is built on a guess could lock the operator
- * out.
+ * Derives the selector of the operator's Pods. Throws if the operator cannot read its own Pod: a policy that is built
+ * on a guess could lock the operator out.
  */
 const readOperatorSelector = async ({ kube, agents: { ownPod } }: Sources): Promise<NetworkPolicyFacts['operator']> =>
   ownPod && operatorPodSelector(await kube.get(podKind, ownPod));
 
 /**
- * Turns a failed read into `unreadable`. A new cluster has nothing to repair, so there an outage of the API server ends the reconcile as usual, and does
- * not stall the cluster.
+ * Turns a failed read into `unreadable`. A new cluster has nothing to repair, so there an outage of the API server ends
+ * the reconcile as usual, and does not stall the cluster.
  */
 function handleReadError(o: Observed, error: unknown): PolicyRead {
   if (!(error instanceof KubeError)) throw error;

@@ -2,7 +2,9 @@
 // Danger avoided: the change of a node triggers a reconcile, and that reconcile sees the node as it was before.
 import type { Node } from '../../../kube/objects.ts';
 
-/** How long a Kubernetes Node is cached. Short, because the operator also works without the permission to watch nodes. */
+/**
+ * How long a Kubernetes Node is cached. Short, because the operator also works without the permission to watch nodes.
+ */
 const nodeCacheTtlMs = 2_000;
 
 /** A short-lived cache of Kubernetes Nodes that all clusters share. Watch events invalidate its entries. */
@@ -21,7 +23,10 @@ export class NodeCache {
     this.#answers.delete(name);
   }
 
-  /** The cached Node, else the result of `read`. That a node is gone or cannot be read is not cached: each cluster finds that out by itself. */
+  /**
+   * The cached Node, else the result of `read`. That a node is gone or cannot be read is not cached: each cluster finds
+   * that out by itself.
+   */
   async getOrRead(name: string, read: () => Promise<Node | 'gone' | undefined>): Promise<Node | 'gone' | undefined> {
     const changes = this.#changes;
     const askedAt = this.#now();

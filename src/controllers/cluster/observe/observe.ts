@@ -1,4 +1,5 @@
-// One observation of a cluster: all reads of a reconcile. An error of etcd is part of the observation. An error of Kubernetes ends the reconcile.
+// One observation of a cluster: all reads of a reconcile. An error of etcd is part of the observation. An error of
+// Kubernetes ends the reconcile.
 import { randomBytes } from 'node:crypto';
 import { withGrownSize } from '../../../crd/helpers/grown-size.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
@@ -77,7 +78,10 @@ export interface Observation {
   readonly asked: readonly MemberTarget[];
 }
 
-/** Reads everything about one cluster. Undefined if the EtcdCluster does not exist. `outdated`: aborted, because a member has begun to terminate. */
+/**
+ * Reads everything about one cluster. Undefined if the EtcdCluster does not exist. `outdated`: aborted, because a
+ * member has begun to terminate.
+ */
 export async function observeCluster(
   sources: Sources,
   at: Required<Name>,
@@ -91,7 +95,8 @@ export async function observeCluster(
   try {
     outdated.throwIfAborted();
     const observation = await Promise.race([observeAll(sources, labelled, remembered), rejectOnAbort(outdated)]);
-    // While members compare their data, they answer no client. So the operator does not give up a comparison, and never runs two.
+    // While members compare their data, they answer no client. So the operator does not give up a comparison, and never
+    // runs two.
     const compared = await withComparisons(sources.etcd, observation.asked, observation.observed, remembered.last);
     const grants = await observeGrants(
       sources,
@@ -115,7 +120,10 @@ export async function observeCluster(
   }
 }
 
-/** The EtcdCluster with the size that its volumes have grown to as the storage size in its spec, so that all rules see that size. */
+/**
+ * The EtcdCluster with the size that its volumes have grown to as the storage size in its spec, so that all rules see
+ * that size.
+ */
 export function withEffectiveSize({ cluster, claims }: LabelledObjects): EtcdCluster {
   const isOwn = hasClusterUID(clusterNameOf(cluster, ''));
   const retained = claims.filter((claim) => !isOwn(claim)).map((claim) => retainedClaim(claim));
@@ -132,7 +140,10 @@ function withKnownSpec(cluster: EtcdCluster, last: Observed | undefined): EtcdCl
   return known !== undefined && deepEqual(known, cluster.spec) ? { ...cluster, spec: known } : cluster;
 }
 
-/** Reads the rest of a cluster's state from Kubernetes and etcd, in two parallel rounds. The second reads what the answers of the first make necessary. */
+/**
+ * Reads the rest of a cluster's state from Kubernetes and etcd, in two parallel rounds. The second reads what the
+ * answers of the first make necessary.
+ */
 async function observeAll(sources: Sources, labelled: LabelledObjects, remembered: ObservationContext) {
   const { kube, etcd, settings, agents, now } = sources;
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
@@ -194,7 +205,10 @@ function withNeededMetrics(
   return needsPeerConnections(soFar) || needsRaftMetrics(soFar) ? withMetrics(etcd, asked, answers) : answers;
 }
 
-/** Reads the objects that a cluster depends on and that lack its labels: volumes, nodes, StorageClasses, admission policy and schedules. */
+/**
+ * Reads the objects that a cluster depends on and that lack its labels: volumes, nodes, StorageClasses, admission
+ * policy and schedules.
+ */
 const readRelated = (
   { kube, nodes }: Sources,
   cluster: ClusterName,
@@ -209,8 +223,8 @@ const readRelated = (
   );
 
 /**
- * Adds to an observation the comparisons of the voters' data hashes: those of the last compaction, and HashKV of all data if due. A difference in the
- * former is a reason for the latter.
+ * Adds to an observation the comparisons of the voters' data hashes: those of the last compaction, and HashKV of all
+ * data if due. A difference in the former is a reason for the latter.
  */
 async function withComparisons(
   etcd: Etcd,
@@ -223,7 +237,9 @@ async function withComparisons(
   return { ...seen, ...(await compareData(etcd, asked, seen, last)) };
 }
 
-/** Assembles the core of an observation from the reads of Kubernetes and etcd, and from what the last observation knew. */
+/**
+ * Assembles the core of an observation from the reads of Kubernetes and etcd, and from what the last observation knew.
+ */
 function buildObserved(
   cluster: ClusterName,
   reads: KubeReads,
@@ -257,7 +273,9 @@ function buildObserved(
   };
 }
 
-/** What the operator's ConfigMaps for a cluster say about its trusted CAs, its continuous backup and its authentication. */
+/**
+ * What the operator's ConfigMaps for a cluster say about its trusted CAs, its continuous backup and its authentication.
+ */
 function configMapFacts(
   cluster: ClusterName,
   { tickets }: LabelledObjects,

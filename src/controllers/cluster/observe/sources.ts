@@ -21,7 +21,9 @@ export interface Sources extends UserScopes {
   readonly operations?: OpenOperations;
   /** Default: each read of a cluster reads its nodes. */
   readonly nodes?: NodeCache;
-  /** Asks for a creation slot for a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
+  /**
+   * Asks for a creation slot for a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits.
+   */
   readonly tryAcquireSlot?: (key: string) => boolean;
   /** Asks for a slot to restart a stuck member of this cluster. Default: no restart waits. */
   readonly tryAcquireRestart?: (key: string) => boolean;

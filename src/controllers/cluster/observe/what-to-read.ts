@@ -44,7 +44,8 @@ export function membersToQuery(
   now: number,
   last?: Observed,
 ): readonly MemberTarget[] {
-  // A member of a standby answers no linearizable read, and a switch cannot wait for a deadline. The feeder says how the members are.
+  // A member of a standby answers no linearizable read, and a switch cannot wait for a deadline. The feeder says how
+  // the members are.
   if (![undefined, 'TakenOver'].includes(observedStandbyPhase(cluster, reads))) return [];
   const isUrgent = isPodMissing(cluster, reads);
   const seenQuorum = quorumFacts(cluster, reads);
@@ -75,8 +76,8 @@ const isPossiblyRunning = ({ container: { state }, role, touched }: PodFacts): b
   state === 'running' || (state === 'awaitsTicket' && role === 'learner' && touched !== undefined);
 
 /**
- * The host name that a member's etcd allows in requests, from the arguments of its Pod. Not from the spec: during a rollout, it has another list than
- * some members.
+ * The host name that a member's etcd allows in requests, from the arguments of its Pod. Not from the spec: during a
+ * rollout, it has another list than some members.
  */
 function allowedHostOf({ spec }: Pod): Pick<MemberTarget, 'allowedHost'> {
   const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
@@ -84,8 +85,8 @@ function allowedHostOf({ spec }: Pod): Pick<MemberTarget, 'allowedHost'> {
 }
 
 /**
- * Whether a member has a PVC and no Pod. A member that starts answers only when there is a leader. For that, it possibly needs a member whose Pod is
- * missing. So the operator does not wait for the answer, and creates the Pod.
+ * Whether a member has a PVC and no Pod. A member that starts answers only when there is a leader. For that, it
+ * possibly needs a member whose Pod is missing. So the operator does not wait for the answer, and creates the Pod.
  */
 function isPodMissing(cluster: ClusterName, reads: LabelledObjects): boolean {
   const withPod = new Set(reads.pods.filter(hasClusterUID(cluster)).map(memberNameOfObject));
@@ -115,7 +116,10 @@ function isStarting(pod: Pod, now: number): boolean {
   return startedAt !== undefined && now - parseTimeMs(startedAt) < startingPeriodMs;
 }
 
-/** How long a container counts as starting. A member that is silent for longer is possibly down, and for that decision it gets the normal timeout. */
+/**
+ * How long a container counts as starting. A member that is silent for longer is possibly down, and for that decision
+ * it gets the normal timeout.
+ */
 const startingPeriodMs = 10_000;
 
 /** Sets `isLearner` by the label of the Pod, and after a promotion while the member awaits its announcement. */
@@ -127,22 +131,24 @@ function roleOf({ role, uid }: PodFacts, last: Observed | undefined): Pick<Membe
 }
 
 /**
- * Whether a Pod is terminating, and is therefore not queried. A leader that shuts down first answers its open requests, and then gives up leadership. With
- * a read of the operator it would wait until its followers have ended too, and then 7 s more for one of them. When the network of the Pod is removed, each
- * observation would wait 3 s for an answer. So the operator asks again only when the Pod should have ended.
+ * Whether a Pod is terminating, and is therefore not queried. A leader that shuts down first answers its open requests,
+ * and then gives up leadership. With a read of the operator it would wait until its followers have ended too, and then
+ * 7 s more for one of them. When the network of the Pod is removed, each observation would wait 3 s for an answer. So
+ * the operator asks again only when the Pod should have ended.
  */
 const isShuttingDown = ({ metadata }: Pod, now: number): boolean =>
   metadata?.deletionTimestamp !== undefined && now < parseTimeMs(metadata.deletionTimestamp) + terminationSlackMs;
 
 /**
- * How long after its deletion time a terminating Pod is still not queried. The kubelet kills the process, and then removes its network. The deletion
- * time is in whole seconds.
+ * How long after its deletion time a terminating Pod is still not queried. The kubelet kills the process, and then
+ * removes its network. The deletion time is in whole seconds.
  */
 const terminationSlackMs = 3_000;
 
 /**
- * Chooses the related objects that an observation reads: volumes that are possibly lost, the nodes of their Pods, the classes of volumes that can grow, the
- * policy if the spec relies on it, and the schedules if there are any. `isScheduled`: a watch has seen a schedule of the cluster.
+ * Chooses the related objects that an observation reads: volumes that are possibly lost, the nodes of their Pods, the
+ * classes of volumes that can grow, the policy if the spec relies on it, and the schedules if there are any.
+ * `isScheduled`: a watch has seen a schedule of the cluster.
  */
 export function relatedToRead(cluster: ClusterName, reads: LabelledObjects, isScheduled = false): RelatedToRead {
   const pods = reads.pods.filter(hasClusterUID(cluster));
@@ -171,13 +177,19 @@ export function relatedToRead(cluster: ClusterName, reads: LabelledObjects, isSc
   };
 }
 
-/** The volumes in the status that the PVC of their member no longer names. The data of a member is not lost while its volume exists. */
+/**
+ * The volumes in the status that the PVC of their member no longer names. The data of a member is not lost while its
+ * volume exists.
+ */
 const volumesWithoutClaim = (reads: LabelledObjects): readonly (string | undefined)[] =>
   (reads.cluster.status?.members ?? []).flatMap(({ name, volume }) =>
     findMemberClaim(reads, name)?.spec?.volumeName === volume ? [] : volume,
   );
 
-/** Whether the status shows that the cluster had a schedule. After a restart of the operator, the watch can be later than the first observation. */
+/**
+ * Whether the status shows that the cluster had a schedule. After a restart of the operator, the watch can be later
+ * than the first observation.
+ */
 const wasScheduled = ({ status }: EtcdCluster): boolean =>
   status?.conditions?.some(({ type }) => type === 'BackedUp') === true;
 
@@ -188,7 +200,10 @@ export const logsToRead = (reads: KubeReads, last: Observed | undefined): readon
     return { pod, containers: containersToRead(pod, known) };
   });
 
-/** Members whose PVC is not in the list of labelled PVCs. A list is no proof that a PVC is lost, so the operator reads each by its name. */
+/**
+ * Members whose PVC is not in the list of labelled PVCs. A list is no proof that a PVC is lost, so the operator reads
+ * each by its name.
+ */
 export function claimsToFind(cluster: ClusterName, reads: KubeReads, etcd: EtcdReads): readonly string[] {
   const inMemory = reads.pods
     .filter((pod) => hasClusterUID(cluster)(pod) && podFacts(pod).medium === 'Memory')
@@ -208,8 +223,8 @@ export function podsToFind(cluster: ClusterName, reads: KubeReads, etcd: EtcdRea
 }
 
 /**
- * The names of the cluster's Services to GET one by one, because the list by labels lacks them: they are deleted, have lost their labels, or belong to
- * others. None while the cluster waits for a creation slot, unless its size is 0.
+ * The names of the cluster's Services to GET one by one, because the list by labels lacks them: they are deleted, have
+ * lost their labels, or belong to others. None while the cluster waits for a creation slot, unless its size is 0.
  */
 export function servicesToFind(
   cluster: ClusterName,
@@ -233,8 +248,8 @@ function membersWithoutClaim(cluster: ClusterName, reads: KubeReads, { membershi
 }
 
 /**
- * Whether this observation needs the connections between members. Each voter sends them in a long page of metrics, so the operator asks only when a
- * decision can depend on them:
+ * Whether this observation needs the connections between members. Each voter sends them in a long page of metrics, so
+ * the operator asks only when a decision can depend on them:
  * - a member is possibly down, or enters or leaves the cluster,
  * - members are about to restart, or a start is not compared yet,
  * - the leader takes a healthy member for disconnected, or etcd refused the last change, which can have the same cause,
@@ -259,7 +274,10 @@ export function needsPeerConnections(
 const mayNeedSpace = (o: Pick<Observed, 'members' | 'tasks'>): boolean =>
   isAlarmRaised(o, 'NOSPACE') || o.tasks?.some(({ spec }) => spec.compact === true) === true;
 
-/** Whether a running member does not answer: it possibly defragments its database. Not for a learner that is known to wait. */
+/**
+ * Whether a running member does not answer: it possibly defragments its database. Not for a learner that is known to
+ * wait.
+ */
 const isSilentProcess = ({ answer, pod }: ObservedMember): boolean =>
   pod?.container.state === 'running' && isSilentAnswer(answer) && !('announcing' in answer);
 
@@ -276,8 +294,8 @@ function mayBeDownOrLeaving({ nodes }: Pick<Observed, 'nodes'>, { answer, pod, c
 }
 
 /**
- * Whether this observation compares the data of the voters. For that, a member answers no client for about 3 s for each GB. So the pauses between two
- * comparisons get longer, until another voter starts, or there is another reason.
+ * Whether this observation compares the data of the voters. For that, a member answers no client for about 3 s for each
+ * GB. So the pauses between two comparisons get longer, until another voter starts, or there is another reason.
  */
 export function needsComparison(o: Observed, last: HashComparison | undefined): boolean {
   const voters = healthyVoters(o);
@@ -289,7 +307,9 @@ export function needsComparison(o: Observed, last: HashComparison | undefined): 
   return o.now - last.at >= Math.min(last.at - last.since, maxComparisonIntervalMs(o));
 }
 
-/** The longest pause between two HashKV comparisons while the voters do not agree. It includes the time of the hashes. */
+/**
+ * The longest pause between two HashKV comparisons while the voters do not agree. It includes the time of the hashes.
+ */
 const maxComparisonIntervalMs = (o: Observed): number => 300_000 + 10 * readAllowanceMs(o);
 
 const uniqueSortedNames = (names: readonly (string | undefined)[]): readonly string[] =>

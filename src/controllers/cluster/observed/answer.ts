@@ -37,7 +37,10 @@ export type MemberAnswer =
       readonly leaderless?: true;
       /** The client port accepts connections, but etcd has not answered in time. */
       readonly slow?: true;
-      /** etcd runs without any data: it ended at its first start, before it had written the membership. Read only while first members start. */
+      /**
+       * etcd runs without any data: it ended at its first start, before it had written the membership. Read only while
+       * first members start.
+       */
       readonly hasEmptyLog?: true;
       /** A new member has data, and serves clients when it finds the announcement of its address in the raft log. */
       readonly announcing?: true;
@@ -89,7 +92,10 @@ export type MemberAnswer =
       readonly clusterVersion?: string;
       /** Number of raft snapshots that this process has written. Read with `activePeers`. */
       readonly raftSnapshots?: number;
-      /** The revision in the header of the answer. Unlike `revision`, it is read each time. Absent in the dumps of earlier releases. */
+      /**
+       * The revision in the header of the answer. Unlike `revision`, it is read each time. Absent in the dumps of
+       * earlier releases.
+       */
       readonly headerRevision?: number;
       /** The latest revision. Read with `activePeers`. */
       readonly revision?: number;
@@ -105,7 +111,10 @@ export type MemberAnswer =
       readonly latency?: Latency;
     };
 
-/** Whether the member is unreachable without refusing the connection. A host that refuses it works: its etcd starts or stops. */
+/**
+ * Whether the member is unreachable without refusing the connection. A host that refuses it works: its etcd starts or
+ * stops.
+ */
 export const isSilentAnswer = (answer: MemberAnswer): boolean => !answer.reachable && answer.refused !== true;
 
 /** The result of querying an etcd member that did not answer, with the reason. */
@@ -218,7 +227,10 @@ export const toListedMember = (m: EtcdMember): ListedMember => ({
 
 /** The result of comparing the HashKV of the voters. */
 export interface HashComparison {
-  /** Milliseconds since the epoch: when the operator first asked these voters about this difference, and when it asked last. */
+  /**
+   * Milliseconds since the epoch: when the operator first asked these voters about this difference, and when it asked
+   * last.
+   */
   readonly since: number;
   readonly at: number;
   /** Why the operator compared: see reasonsToCompare. */
@@ -240,7 +252,10 @@ export interface HashCompaction {
   readonly isOver?: true;
 }
 
-/** The result of comparing the hashes that voters keep of a compaction. From 3.5 on, etcd hashes all data there, so the operator gets it at no cost. */
+/**
+ * The result of comparing the hashes that voters keep of a compaction. From 3.5 on, etcd hashes all data there, so the
+ * operator gets it at no cost.
+ */
 export interface CompactionHashCheck {
   /** Milliseconds since the epoch: when the operator asked for the last compaction. */
   readonly at: number;

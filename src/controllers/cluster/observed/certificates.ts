@@ -1,4 +1,5 @@
-// The CAs that members trust, as the controller of certificates publishes them in a ConfigMap. Without it, there are no certificates yet. Pure.
+// The CAs that members trust, as the controller of certificates publishes them in a ConfigMap. Without it, there are no
+// certificates yet. Pure.
 import { parseRotationNotice, type RotationNotice } from '../../../crd/helpers/rotation-notice.ts';
 import { annotations } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';

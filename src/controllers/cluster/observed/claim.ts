@@ -49,7 +49,10 @@ export interface VolumeExpansionFacts {
 /** What a read of the volume by its name has found. */
 export type VolumeLookup = { readonly uid: string } | 'gone';
 
-/** Extracts what decisions need to know of a member's PVC. `volume`: undefined if the operator did not read it, or is not allowed to. */
+/**
+ * Extracts what decisions need to know of a member's PVC. `volume`: undefined if the operator did not read it, or is
+ * not allowed to.
+ */
 export function claimFacts(claim: Claim, volume: VolumeLookup | undefined): ClaimFacts {
   const volumeName = claim.spec?.volumeName;
   return {

@@ -18,7 +18,10 @@ export function containerFacts(pod: Pod): ContainerFacts {
   return restartCount === 0 ? facts : { ...facts, restarts: restartCount };
 }
 
-/** Why a container that runs once has failed or cannot start. Undefined while it makes normal progress, and after success. */
+/**
+ * Why a container that runs once has failed or cannot start. Undefined while it makes normal progress, and after
+ * success.
+ */
 export function oneShotContainerProblem(pod: Pod, name: string, program = 'etcd'): string | undefined {
   const { terminated, waiting } = containerStateByName(pod, name);
   if (terminated?.exitCode === 0) return undefined;
@@ -38,7 +41,10 @@ export const containerStatuses = ({ status }: Pod) => [
 /** The state of a container in a Pod's status: waiting, running or terminated. */
 type ContainerState = NonNullable<NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number]['state']>;
 
-/** Converts the kubelet's state of the etcd container to pending, awaiting its ticket, running or exited, with a message. */
+/**
+ * Converts the kubelet's state of the etcd container to pending, awaiting its ticket, running or exited, with a
+ * message.
+ */
 function factsOfContainerState(
   pod: Pod,
   { running, terminated, waiting: why }: ContainerState,
@@ -52,14 +58,20 @@ function factsOfContainerState(
   return { state: 'pending', message: pendingMessage(pod, why), ...(isNormalWait(why) ? {} : { blocked: true }) };
 }
 
-/** Treats an exit as clean if the kubelet stopped the container for another image. A process that does not serve clients yet reports an error then. */
+/**
+ * Treats an exit as clean if the kubelet stopped the container for another image. A process that does not serve clients
+ * yet reports an error then.
+ */
 function ignoreImageChangeExit({ metadata }: Pod, end: TerminatedState | undefined): TerminatedState | undefined {
   const former = metadata?.annotations?.[annotations.formerContainer];
   const isOrdered = end !== undefined && former !== undefined && end.containerID === former;
   return isOrdered && endCauseOf(end.message) === undefined ? { exitCode: 0 } : end;
 }
 
-/** The facts of a container in CrashLoopBackOff. That includes one that restarted often only because its image was changed. */
+/**
+ * The facts of a container in CrashLoopBackOff. That includes one that restarted often only because its image was
+ * changed.
+ */
 function crashLoopFacts(why: string, last: TerminatedState | undefined): ContainerFacts {
   if (last === undefined) return { state: 'exited', message: why };
   if (last.exitCode !== 0) return { state: 'exited', ...terminationFacts(last) };
@@ -86,10 +98,16 @@ function pendingMessage(pod: Pod, why: WaitingState | undefined, container = 'et
   return missingPodUserMessage(message) ?? joinReasonAndMessage(reason, message);
 }
 
-/** The waiting reasons of a failed pull. A kubelet alternates between them; older ones give the cause only with the first. */
+/**
+ * The waiting reasons of a failed pull. A kubelet alternates between them; older ones give the cause only with the
+ * first.
+ */
 const imagePullReasons = new Set(['ErrImagePull', 'ImagePullBackOff']);
 
-/** Whether the container waits for an image that cannot be pulled. Also where the kubelet is not allowed to pull, or does not trust the image. */
+/**
+ * Whether the container waits for an image that cannot be pulled. Also where the kubelet is not allowed to pull, or
+ * does not trust the image.
+ */
 export const lacksImage = (pod: Pod, container: string): boolean =>
   [...imagePullReasons, 'ErrImageNeverPull', 'RegistryUnavailable', 'SignatureValidationFailed'].includes(
     containerStateByName(pod, container).waiting?.reason ?? '',
@@ -120,21 +138,30 @@ function pullFailureMessage(image: string, reason: string, message: string): str
 const formatCannotPull = (image: string): string =>
   `its image ${image.replace(/(@sha256:[0-9a-f]{12})[0-9a-f]+/, '$1…')} cannot be pulled`;
 
-/** Keeps the details of the last Pending message: a kubelet gives them only now and then. A terminated container has its own message each time. */
+/**
+ * Keeps the details of the last Pending message: a kubelet gives them only now and then. A terminated container has its
+ * own message each time.
+ */
 export const withEarlierDetails = (now: ContainerFacts, before: ContainerFacts): ContainerFacts =>
   now.state === 'pending' ? { ...now, message: stableMessage(now.message, before.message) } : now;
 
-/** Keeps the message of the last observation if the new one is the same without details. Else the status would change each time. */
+/**
+ * Keeps the message of the last observation if the new one is the same without details. Else the status would change
+ * each time.
+ */
 export const stableMessage = (now: string, before: string | undefined): string =>
   before?.startsWith(`${now}: `) === true ? before : now;
 
-/** Whether the kubelet cannot create the etcd container because the member's ticket (startup ConfigMap) does not exist. */
+/**
+ * Whether the kubelet cannot create the etcd container because the member's ticket (startup ConfigMap) does not exist.
+ */
 const isTicketMissing = (pod: Pod, why: WaitingState | undefined): boolean =>
   why?.reason === 'CreateContainerConfigError' && why.message?.includes(ticketName(pod.metadata?.name ?? '')) === true;
 
 /**
- * The image of the etcd container, if the kubelet has set up volume and network, so that only the image and the ticket (startup ConfigMap) can still be
- * missing. The kubelet reports a missing ticket about a second later. Undefined unless etcd is the first container: kubelets start that one first.
+ * The image of the etcd container, if the kubelet has set up volume and network, so that only the image and the ticket
+ * (startup ConfigMap) can still be missing. The kubelet reports a missing ticket about a second later. Undefined unless
+ * etcd is the first container: kubelets start that one first.
  */
 export function imageToStart(pod: Pod): string | undefined {
   const { name, image } = pod.spec?.containers[0] ?? {};
@@ -145,8 +172,8 @@ export function imageToStart(pod: Pod): string | undefined {
 }
 
 /**
- * Whether the kubelet can contact the registry before it starts the container. From Kubernetes 1.35 on, the kubelet checks a pull Secret also for an image
- * that the node has.
+ * Whether the kubelet can contact the registry before it starts the container. From Kubernetes 1.35 on, the kubelet
+ * checks a pull Secret also for an image that the node has.
  */
 const contactsRegistry = ({ spec }: Pod): boolean =>
   spec?.containers[0]?.imagePullPolicy === 'Always' || (spec?.imagePullSecrets ?? []).length > 0;
@@ -170,7 +197,10 @@ function creationWaitMessage(pod: Pod): string {
   return `${node} sets up its volume and network; if that lasts, \`kubectl describe pod ${pod.metadata?.name ?? ''}\` says why`;
 }
 
-/** Cuts the part about preemption from the scheduler's message. It says nothing new, and the message of a plan has no room for it. */
+/**
+ * Cuts the part about preemption from the scheduler's message. It says nothing new, and the message of a plan has no
+ * room for it.
+ */
 const withoutPreemption = (message = ''): string => message.replace(/\.? preemption: .*$/s, '');
 
 /** The name of the Kubernetes scheduler that is responsible for the Pod. */
@@ -234,7 +264,10 @@ function formatTermination(state: TerminatedState, program = 'etcd'): string {
   return `${program} ended with code ${String(exitCode ?? 'unknown')}${how}${why === '' ? '' : `: ${why}`}`;
 }
 
-/** Why a container ended: usually its last log message. A killed process ends in the middle of its work, so its log says nothing about the cause. */
+/**
+ * Why a container ended: usually its last log message. A killed process ends in the middle of its work, so its log says
+ * nothing about the cause.
+ */
 function describeTerminationCause({ reason, message, exitCode }: TerminatedState): string {
   if (reason === 'OOMKilled') return 'it needs more memory';
   // With another reason, such as ContainerStatusUnknown, code and message come from the kubelet.
@@ -247,7 +280,10 @@ function describeTerminationCause({ reason, message, exitCode }: TerminatedState
 /** The exit code of a container whose process got SIGKILL. */
 export const sigkillExitCode = 137;
 
-/** Matches the prefixes that each layer of containerd and runc adds to an error. With them, a message has no room for the cause, which is last. */
+/**
+ * Matches the prefixes that each layer of containerd and runc adds to an error. With them, a message has no room for
+ * the cause, which is last.
+ */
 const runtimeErrorPrefixes =
   /^((failed to create \w+ task|[\w ]+ create failed|unable to start container \w+|error during container init|error setting cgroup config for [\w ]+): )+/;
 
@@ -278,7 +314,10 @@ function lastLogMessage(log = ''): string {
   return [msg, error].filter((part) => part !== undefined).join(': ');
 }
 
-/** The last line of a log. Where etcd refuses a flag, the line before its usage text says which flag. A panic ends with stack frames. */
+/**
+ * The last line of a log. Where etcd refuses a flag, the line before its usage text says which flag. A panic ends with
+ * stack frames.
+ */
 function lastRelevantLine(lines: readonly string[]): string {
   const usage = lines.indexOf('Usage:');
   const last = (usage > 0 ? lines[usage - 1] : lines.at(-1)) ?? '';

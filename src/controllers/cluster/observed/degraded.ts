@@ -40,7 +40,9 @@ export interface Symptom {
   readonly evidence: string;
 }
 
-/** The current or last time that a member was degraded, as noted in its latch. Times are milliseconds since the epoch. */
+/**
+ * The current or last time that a member was degraded, as noted in its latch. Times are milliseconds since the epoch.
+ */
 export interface Incident extends Symptom {
   readonly since: number;
   readonly endedAt?: number;

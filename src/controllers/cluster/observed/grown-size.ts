@@ -1,11 +1,15 @@
-// The size to which `storage.maxSize` has let the volumes grow. It comes from the PVCs, so it outlasts the status and the field. Pure.
+// The size to which `storage.maxSize` has let the volumes grow. It comes from the PVCs, so it outlasts the status and
+// the field. Pure.
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { formatExactBytes, wholeQuantity } from '../../../values/quantity.ts';
 import type { ObservedMember } from './member.ts';
 import type { RetainedObject } from './retained.ts';
 import { awaitsRecoveryFromCopies } from '../../../crd/helpers/recovery.ts';
 
-/** What decides the size that a cluster's volumes have automatically grown to: the EtcdCluster, and the members' PVCs and latches. */
+/**
+ * What decides the size that a cluster's volumes have automatically grown to: the EtcdCluster, and the members' PVCs
+ * and latches.
+ */
 interface GrowthInputs {
   readonly cluster: EtcdCluster;
   readonly members: readonly Pick<ObservedMember, 'latch' | 'claim'>[];
@@ -14,7 +18,8 @@ interface GrowthInputs {
 
 /**
  * The size that the members' volumes have automatically grown to.
- * Undefined if nothing has grown. A lower `maxSize` takes back only the growth that no volume has got. Without a bound PVC, the status remembers.
+ * Undefined if nothing has grown. A lower `maxSize` takes back only the growth that no volume has got. Without a bound
+ * PVC, the status remembers.
  */
 export function grownSizeOf(inputs: GrowthInputs): string | undefined {
   const {

@@ -1,4 +1,5 @@
-// The state of an image Pod, which pulls and checks the next images of a member on its node, before the member restarts. Pure.
+// The state of an image Pod, which pulls and checks the next images of a member on its node, before the member
+// restarts. Pure.
 import { annotations } from '../../../crd/labels.ts';
 import type { Pod } from '../../../kube/objects.ts';
 import { parseTimeMs } from '../../../values/time.ts';
@@ -16,8 +17,8 @@ import {
 } from './container.ts';
 
 /**
- * Extracts the state of the Pod that pulls and checks the next etcd images of a member. `beside`: the Pod of the member, which owns the image Pod. Kubernetes
- * deletes the image Pod of an earlier Pod.
+ * Extracts the state of the Pod that pulls and checks the next etcd images of a member. `beside`: the Pod of the
+ * member, which owns the image Pod. Kubernetes deletes the image Pod of an earlier Pod.
  */
 export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: ImagePodLogs): ImagePodFacts {
   const { uid = '', deletionTimestamp, ownerReferences = [] } = pod.metadata ?? {};
@@ -35,7 +36,8 @@ export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: ImagePodL
 
 /**
  * The hash of the settings that an image check Pod was made from.
- * Empty for a Pod of operator 0.1.0 with the container `check-v2`, which can block the others for ever: so it is replaced.
+ * Empty for a Pod of operator 0.1.0 with the container `check-v2`, which can block the others for ever: so it is
+ * replaced.
  */
 const imagePodHash = (pod: Pod): string =>
   writtenImage(pod, 'check-v2') === undefined ? (pod.metadata?.annotations?.[annotations.podHash] ?? '') : '';
@@ -46,7 +48,10 @@ function timesOf({ metadata }: Pod): Pick<ImagePodFacts, 'createdAt' | 'triedSin
   return { createdAt, triedSince: Number(metadata?.annotations?.[annotations.triedSince] ?? createdAt) };
 }
 
-/** The image that one container of an image Pod checks, with the expected and the printed etcd version. Empty for containers of others. */
+/**
+ * The image that one container of an image Pod checks, with the expected and the printed etcd version. Empty for
+ * containers of others.
+ */
 function imageFacts(pod: Pod, name: string, log: LogsOfPod[string] | undefined): readonly ImageFacts[] {
   const image = writtenImage(pod, name);
   if (image === undefined) return [];
@@ -67,7 +72,10 @@ const isKeptAliveBySidecar = (pod: Pod): boolean =>
   pod.spec?.activeDeadlineSeconds !== 1 &&
   (pod.status?.containerStatuses ?? []).some(({ name, state }) => !isVersionContainer(pod, name) && !state?.terminated);
 
-/** The version that a container has printed, or why it has not. While it runs, a missing version is no problem: the operator reads the log again. */
+/**
+ * The version that a container has printed, or why it has not. While it runs, a missing version is no problem: the
+ * operator reads the log again.
+ */
 function versionFacts(
   pod: Pod,
   name: string,
@@ -79,12 +87,18 @@ function versionFacts(
   return withoutUndefined<Pick<ImageFacts, 'says' | 'trouble'>>({ says, trouble });
 }
 
-/** Why a container of an image Pod has not printed its etcd version: its own failure, or that of another tool's container. */
+/**
+ * Why a container of an image Pod has not printed its etcd version: its own failure, or that of another tool's
+ * container.
+ */
 const versionContainerProblem = (pod: Pod, name: string): string | undefined =>
   oneShotContainerProblem(pod, name) ??
   (containerStateByName(pod, name).waiting && foreignContainerProblem(pod, versionContainerNames(pod)));
 
-/** Why the Pod cannot run: the reason of the scheduler, the kubelet, or the init container of another tool. A failed container of ours has its own reason. */
+/**
+ * Why the Pod cannot run: the reason of the scheduler, the kubelet, or the init container of another tool. A failed
+ * container of ours has its own reason.
+ */
 function failureOf(pod: Pod): Pick<ImagePodFacts, 'failed' | 'hasNoRoom' | 'isUnscheduled'> {
   const { status } = pod;
   const unscheduled = unscheduledMessage(pod);
@@ -110,7 +124,10 @@ export function containersToRead(pod: Pod, known: ImagePodFacts | undefined): re
     .filter((name) => isVersionContainer(pod, name) && !knownVersions.includes(versionOfContainer(pod, name)));
 }
 
-/** Keeps the versions of the last observation: the operator reads each log only once, and the log is possibly deleted by now. */
+/**
+ * Keeps the versions of the last observation: the operator reads each log only once, and the log is possibly deleted by
+ * now.
+ */
 export function withKnownVersions(now: ImagePodFacts, before: ImagePodFacts | undefined): ImagePodFacts {
   if (now.uid !== before?.uid) return now;
   const images = now.images.map((image, i) => {
@@ -126,7 +143,10 @@ export interface ImagePodFacts {
   readonly uid: string;
   /** Milliseconds since the epoch. */
   readonly createdAt: number;
-  /** Since when the operator tries to run such a Pod, also with earlier Pods that found no room; milliseconds since the epoch. */
+  /**
+   * Since when the operator tries to run such a Pod, also with earlier Pods that found no room; milliseconds since the
+   * epoch.
+   */
   readonly triedSince: number;
   readonly deleting: boolean;
   readonly podHash: string;
@@ -148,7 +168,10 @@ export interface ImageFacts {
   readonly image: string;
   /** X.Y.Z, the expected version. */
   readonly version: string;
-  /** X.Y.Z, as the image prints it. Empty if the image prints something else. Absent until the operator has read the log. */
+  /**
+   * X.Y.Z, as the image prints it. Empty if the image prints something else. Absent until the operator has read the
+   * log.
+   */
   readonly says?: string;
   /** Why the image does not print its version. */
   readonly trouble?: string;

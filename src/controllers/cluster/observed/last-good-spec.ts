@@ -13,5 +13,8 @@ export function parseLastGoodSpec({ cluster }: Observed): Partial<LastGoodSpec> 
   return isLastGoodSpec(last) ? last : {};
 }
 
-/** Whether the parsed `status.lastSettings` is an object. Its fields are not checked: only the operator writes the status, with `serializeLastGoodSpec`. */
+/**
+ * Whether the parsed `status.lastSettings` is an object. Its fields are not checked: only the operator writes the
+ * status, with `serializeLastGoodSpec`.
+ */
 const isLastGoodSpec = (value: unknown): value is Partial<LastGoodSpec> => typeof value === 'object' && value !== null;

@@ -1,4 +1,5 @@
-// The latch: notes about a member on its PVC (with storage in memory: on its Pod). The notes outlive Pods and operators. Pure.
+// The latch: notes about a member on its PVC (with storage in memory: on its Pod). The notes outlive Pods and
+// operators. Pure.
 import { annotations } from '../../../crd/labels.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
 
@@ -17,14 +18,22 @@ export interface Latch {
   readonly joinPodUID?: string;
   /** The last etcd version that the operator gave the member. */
   readonly version?: string;
-  /** The version, of a newer minor, from which the member was rolled back without quorum. Its data possibly needs that minor. Empty once it serves. */
+  /**
+   * The version, of a newer minor, from which the member was rolled back without quorum. Its data possibly needs that
+   * minor. Empty once it serves.
+   */
   readonly rolledBackFrom?: string;
-  /** The cluster version (X.Y) under which the member has written a raft snapshot. `none`: no longer true. See assess/upgrade-path.ts. */
+  /**
+   * The cluster version (X.Y) under which the member has written a raft snapshot. `none`: no longer true. See
+   * assess/upgrade-path.ts.
+   */
   readonly raftSnapshot?: string;
   /** How the member uses TLS, for its next Pod: see desired/tls.ts. */
   readonly peerTLS?: string;
   readonly clientTLS?: string;
-  /** `Differs`: etcd's check at boot, or the operator, found other data than other members have. `Same`: no longer true. */
+  /**
+   * `Differs`: etcd's check at boot, or the operator, found other data than other members have. `Same`: no longer true.
+   */
   readonly data?: string;
   /** ID of the last container that was compared, or needed no comparison. At first possibly the UID of its Pod. */
   readonly checkedContainer?: string;
@@ -36,26 +45,39 @@ export interface Latch {
   readonly originalUID?: string;
   /** The size that `storage.maxSize` has let the volumes of the cluster grow to. */
   readonly grownSize?: string;
-  /** `No`: the volume gets the data of a snapshot, and no member starts there before that. Afterwards: the manifest of the snapshot. */
+  /**
+   * `No`: the volume gets the data of a snapshot, and no member starts there before that. Afterwards: the manifest of
+   * the snapshot.
+   */
   readonly restored?: string;
   /** JSON: the result of a point-in-time restore, or of the restore of a plain file. See reached.ts. */
   readonly reached?: string;
-  /** How far the data goes that is left after a loss of quorum: the term and the index of the last log entry, such as `2/399`. */
+  /**
+   * How far the data goes that is left after a loss of quorum: the term and the index of the last log entry, such as
+   * `2/399`.
+   */
   readonly lastEntry?: string;
   /** The same of the old member whose data this one has got. A later loss of quorum is not about that entry. */
   readonly copiedEntry?: string;
-  /** `Follows`: the volume only replicates another etcd. `TakenOver`: it can have writes of its own. Written before the promotion. */
+  /**
+   * `Follows`: the volume only replicates another etcd. `TakenOver`: it can have writes of its own. Written before the
+   * promotion.
+   */
   readonly standby?: 'Follows' | 'TakenOver';
   /** JSON: which etcd the volume replicates, and how far. See standby.ts. */
   readonly copyOf?: string;
-  /** Why the operator removes the member. Written before the removal, so a member with this note can still be in the list. */
+  /**
+   * Why the operator removes the member. Written before the removal, so a member with this note can still be in the
+   * list.
+   */
   readonly removed?: RemovalReason;
 }
 
 /**
- * Why a member is removed. `NeverJoined`: the member never had data. `NeverVoted`: a learner, so no write depends on its data. `ByHand`: another tool
- * removed it. `Corrupt`: most voters had other data. `Superseded`: other data has replaced that of the whole cluster: a snapshot, or what was left after a
- * loss of quorum. Only a person deletes such a PVC.
+ * Why a member is removed. `NeverJoined`: the member never had data. `NeverVoted`: a learner, so no write depends on
+ * its data. `ByHand`: another tool removed it. `Corrupt`: most voters had other data. `Superseded`: other data has
+ * replaced that of the whole cluster: a snapshot, or what was left after a loss of quorum. Only a person deletes such a
+ * PVC.
  */
 export const removalReasons = [
   'Scaled',
@@ -69,17 +91,28 @@ export const removalReasons = [
 /** Why a member is removed from the etcd cluster, as recorded in the annotations of its PVC or Pod (its latch). */
 export type RemovalReason = (typeof removalReasons)[number];
 
-/** Whether the member was removed as corrupt or superseded. Only a person deletes such a PVC, and no cluster uses it again. */
+/**
+ * Whether the member was removed as corrupt or superseded. Only a person deletes such a PVC, and no cluster uses it
+ * again.
+ */
 export const isQuarantined = ({ removed }: Latch): boolean => removed === 'Corrupt' || removed === 'Superseded';
 
-/** Whether the annotations of a member's PVC or Pod (its latch) say that its data differs, or possibly differs, from that of other members. */
+/**
+ * Whether the annotations of a member's PVC or Pod (its latch) say that its data differs, or possibly differs, from
+ * that of other members.
+ */
 export const hasSuspectData = ({ data }: Latch): boolean => data === 'Differs';
 
-/** Whether this removal reason is one with which the operator removes a voter. Until etcd has done that, the member still votes. */
+/**
+ * Whether this removal reason is one with which the operator removes a voter. Until etcd has done that, the member
+ * still votes.
+ */
 export const isVoterRemoval = (removed: RemovalReason | undefined): boolean =>
   removed === 'Scaled' || removed === 'Replaced' || removed === 'Corrupt';
 
-/** The fields of a member's latch (durable facts in the annotations of its PVC or Pod) that are stored as plain strings. */
+/**
+ * The fields of a member's latch (durable facts in the annotations of its PVC or Pod) that are stored as plain strings.
+ */
 const latchKeys = [
   'clusterID',
   'memberID',

@@ -15,7 +15,10 @@ import { unreservedMetadata, orphanFacts, type LabelsAndAnnotations } from './me
 import type { PodFacts } from './pod.ts';
 import type { RestorePodFacts } from './restore/restore.ts';
 
-/** What a reconcile sees of one member: its Kubernetes objects, the facts recorded on them (latch), its entry in etcd's member list, and its status. */
+/**
+ * What a reconcile sees of one member: its Kubernetes objects, the facts recorded on them (latch), its entry in etcd's
+ * member list, and its status.
+ */
 export interface ObservedMember {
   readonly name: string;
   readonly peerURL: string;
@@ -24,7 +27,10 @@ export interface ObservedMember {
   readonly claimGone?: true;
   /** The same for the Pod of a member without a PVC. */
   readonly podGone?: true;
-  /** The PersistentVolume that the member ran on. The PVC is deleted, or has another volume, but this one possibly still exists. */
+  /**
+   * The PersistentVolume that the member ran on. The PVC is deleted, or has another volume, but this one possibly still
+   * exists.
+   */
   readonly volumeLeft?: string;
   readonly pod?: PodFacts;
   readonly imagePod?: ImagePodFacts;

@@ -9,7 +9,10 @@ export interface LabelsAndAnnotations {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** An object's labels and annotations that are not reserved for the operator, plus the annotation that lists which of them come from the spec. */
+/**
+ * An object's labels and annotations that are not reserved for the operator, plus the annotation that lists which of
+ * them come from the spec.
+ */
 export const unreservedMetadata = ({ metadata }: KubeObject): LabelsAndAnnotations =>
   withoutUndefined<LabelsAndAnnotations>({
     labels: filterByKey(metadata?.labels, (name) => !isReservedLabel(name)),

@@ -1,4 +1,5 @@
-// What the operator knows about the NetworkPolicy of a cluster, and about its own Pods as a source of connections. Pure.
+// What the operator knows about the NetworkPolicy of a cluster, and about its own Pods as a source of connections.
+// Pure.
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { NetworkPolicy, Pod } from '../../../kube/objects.ts';
 import { clusterLabels, type ClusterName } from '../desired/names.ts';
@@ -36,15 +37,18 @@ export function trimOwnPolicy(cluster: ClusterName, { metadata = {}, spec }: Net
   };
 }
 
-/** Names the owner, as `kind/name`, of a NetworkPolicy that does not belong to this cluster. Empty if it has no owner. */
+/**
+ * Names the owner, as `kind/name`, of a NetworkPolicy that does not belong to this cluster. Empty if it has no owner.
+ */
 export function foreignPolicyFacts({ metadata }: NetworkPolicy): NonNullable<NetworkPolicyFacts['foreign']> {
   const owner = metadata?.ownerReferences?.[0];
   return owner === undefined ? {} : { owner: `${owner.kind}/${owner.name}` };
 }
 
 /**
- * A selector for all operator Pods, derived from this one. The Deployments of the chart and of the manifests select by these two labels, so all replicas
- * have the same values. Undefined without them, and in the network of the host, where selectors do not apply.
+ * A selector for all operator Pods, derived from this one. The Deployments of the chart and of the manifests select by
+ * these two labels, so all replicas have the same values. Undefined without them, and in the network of the host, where
+ * selectors do not apply.
  */
 export function operatorPodSelector({ metadata, spec }: Pod): OperatorPods | undefined {
   const found = pickKeys(metadata?.labels, [labels.name, 'app.kubernetes.io/instance']);

@@ -15,7 +15,10 @@ export interface NodeFacts {
   readonly zone?: string;
   /** Only labels that `pod.nodeSelector` or the required node affinity name. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Only images that a member is about to start with, and that need no credentials there. Kubelets report at most 50 images. */
+  /**
+   * Only images that a member is about to start with, and that need no credentials there. Kubelets report at most 50
+   * images.
+   */
   readonly images?: readonly string[];
 }
 
@@ -54,7 +57,10 @@ function usableImagesOf({ status }: NodeObject, { images = [] }: NodeFieldsToRea
   return found.length === 0 ? {} : { images: found };
 }
 
-/** Whether a kubelet of this version (from 1.35 on) requires a Pod's own credentials for a private image that another Pod has pulled. */
+/**
+ * Whether a kubelet of this version (from 1.35 on) requires a Pod's own credentials for a private image that another
+ * Pod has pulled.
+ */
 const verifiesPullCredentials = (kubeletVersion = ''): boolean => Number(kubeletVersion.split('.')[1]) >= 35;
 
 /** Whether the image is from the public etcd repository, and so needs no pull credentials. */

@@ -54,7 +54,10 @@ export interface Observed {
   readonly auth?: AuthFacts;
   /** Absent until the operator has created a user. */
   readonly authNotes?: StoredAuthNotes;
-  /** The Secret with the password of the operator. Absent if it does not exist, and for clusters with client certificates. */
+  /**
+   * The Secret with the password of the operator. Absent if it does not exist, and for clusters with client
+   * certificates.
+   */
   readonly login?: OperatorSecretFacts;
   /** The Secret in `etcd.tracing.caSecret`. `at`: when the operator read it; milliseconds since the epoch. */
   readonly collectorCA?: { readonly name: string; readonly at: number; readonly isUsable: boolean };
@@ -70,14 +73,19 @@ export interface Observed {
   readonly retained: readonly RetainedObject[];
   /** The nodes of the members' Pods, by name. Empty where the operator is not allowed to read Nodes. */
   readonly nodes: Readonly<Record<string, NodeFacts>>;
-  /** The StorageClasses of PVCs that are too small, by name. Empty where the operator is not allowed to read StorageClasses. */
+  /**
+   * The StorageClasses of PVCs that are too small, by name. Empty where the operator is not allowed to read
+   * StorageClasses.
+   */
   readonly classes?: Readonly<Record<string, StorageClassFacts>>;
   /**
-   * Whether an admission policy refuses to delete the cluster. Absent where the spec does not ask for it. `unknown`: the operator is not allowed to read
-   * policies.
+   * Whether an admission policy refuses to delete the cluster. Absent where the spec does not ask for it. `unknown`:
+   * the operator is not allowed to read policies.
    */
   readonly protection?: 'enforced' | 'absent' | 'unknown';
-  /** The namespace is being deleted. The operator reads that only while something goes away, is refused or is stalled. */
+  /**
+   * The namespace is being deleted. The operator reads that only while something goes away, is refused or is stalled.
+   */
   readonly isNamespaceEnding?: true;
   /** The cluster is new, and waits for a creation slot. */
   readonly waitsForTurn?: true;
@@ -89,7 +97,10 @@ export interface Observed {
   readonly snapshotAgents?: readonly SnapshotAgent[];
   /** Absent without `backup.history`, and until its controller has reported. */
   readonly history?: HistoryNote;
-  /** The snapshot from before a change of the version. Absent if there is none, or the operator is not allowed to read it. */
+  /**
+   * The snapshot from before a change of the version. Absent if there is none, or the operator is not allowed to read
+   * it.
+   */
   readonly versionSnapshot?: VersionSnapshot;
   /** Absent if no snapshot is to be restored, and after the first member has started. */
   readonly restore?: RestoreSource;
@@ -97,13 +108,19 @@ export interface Observed {
   readonly restoreProgress?: RestoreProgress;
   /** Absent if no EtcdOperation asks for a restore of this etcd cluster. */
   readonly restoreAsked?: RestoreRequest;
-  /** The member that gets the data of a snapshot while the old members serve. It has a PVC, and belongs to the cluster only later. */
+  /**
+   * The member that gets the data of a snapshot while the old members serve. It has a PVC, and belongs to the cluster
+   * only later.
+   */
   readonly successor?: ObservedMember;
   /** Absent for a cluster without `standby`. */
   readonly standby?: StandbyFacts;
   /** Absent without `spec.standby`. */
   readonly old?: SourceObjects;
-  /** Random names for new members. They are part of the observation, so that the same observation always leads to the same plan. */
+  /**
+   * Random names for new members. They are part of the observation, so that the same observation always leads to the
+   * same plan.
+   */
   readonly freshNames: readonly string[];
   /** A random token for a new cluster. */
   readonly freshToken: string;
@@ -115,18 +132,27 @@ export interface Observed {
   readonly leftByCheck?: { readonly keys: number; readonly hasAgent: boolean };
   /** Absent at the first observation. */
   readonly earlier?: EarlierObservation;
-  /** `plan`: the reason of the plan whose act was refused last. `message`: that of Kubernetes or etcd. Absent after the act succeeds. */
+  /**
+   * `plan`: the reason of the plan whose act was refused last. `message`: that of Kubernetes or etcd. Absent after the
+   * act succeeds.
+   */
   readonly refused?: { readonly plan: Reason; readonly message: string };
 }
 
-/** What the previous observation of a cluster passes on to the next: learner lag, raft snapshot counts, timers and recent refusals. */
+/**
+ * What the previous observation of a cluster passes on to the next: learner lag, raft snapshot counts, timers and
+ * recent refusals.
+ */
 export interface EarlierObservation {
   readonly now: number;
   /** When the status got new sizes; milliseconds since the epoch. */
   readonly numbersAt: number;
   /** By member ID (hex): how many log entries the learner was behind. */
   readonly learners: Readonly<Record<string, number>>;
-  /** By member ID (hex) and cluster version: how many raft snapshots the process had written when the operator first saw it. */
+  /**
+   * By member ID (hex) and cluster version: how many raft snapshots the process had written when the operator first saw
+   * it.
+   */
   readonly raftSnapshots?: Readonly<Record<string, number>>;
   /** By timer (assess/timers.ts): since when every observation has seen it; milliseconds since the epoch. */
   readonly since: Timers;
@@ -138,13 +164,19 @@ export interface EarlierObservation {
   readonly passwordsRefused?: readonly RefusedPassword[];
   /** Background steps that were refused in the last minute. */
   readonly refusedInBackground?: readonly RefusedStep[];
-  /** Kubernetes has refused the Pods that check new images, in the last five minutes and for this generation of the spec. */
+  /**
+   * Kubernetes has refused the Pods that check new images, in the last five minutes and for this generation of the
+   * spec.
+   */
   readonly imagePodsRefused?: { readonly generation: number | undefined; readonly message: string };
 }
 
 // What the operator times: a state that counts only after every observation has seen it for some time.
 
-/** When each timer began, in milliseconds since the epoch. The key has its kind, then the hex IDs or names of its members. */
+/**
+ * When each timer began, in milliseconds since the epoch. The key has its kind, then the hex IDs or names of its
+ * members.
+ */
 export type Timers = {
   readonly [timer: `${TimerKind} ${string}`]: number;
   /** Voters answer different membership lists. */

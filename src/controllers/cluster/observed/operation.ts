@@ -49,7 +49,10 @@ export interface RestartRequest {
   readonly ignoresWindows: boolean;
 }
 
-/** Merges the open Restart operations. The newest operation counts: one restart of each member completes all of them. Undefined if no operation is open. */
+/**
+ * Merges the open Restart operations. The newest operation counts: one restart of each member completes all of them.
+ * Undefined if no operation is open.
+ */
 export function requestedRestart(tasks: readonly OpenOperationTask[]): RestartRequest | undefined {
   const restarts = tasks.filter(({ spec }) => spec.type === 'Restart');
   if (restarts.length === 0) return undefined;

@@ -46,8 +46,8 @@ export interface PodFacts {
   /** The probes succeeded for the previous process, and the kubelet has not reported the new one yet. */
   readonly staleProbes?: true;
   /**
-   * An answer of etcd does not prove that the probes succeed. Others have added containers to the Pod, or its image has changed: then the
-   * probes are still those of the old version.
+   * An answer of etcd does not prove that the probes succeed. Others have added containers to the Pod, or its image has
+   * changed: then the probes are still those of the old version.
    */
   readonly needsProbes?: true;
   /** The Pod has ended for good, for example by an eviction: phase Failed or Succeeded. */
@@ -133,7 +133,10 @@ function needsProbes({ metadata, spec }: Pod): true | undefined {
   return hasOthers || metadata?.annotations?.[annotations.formerContainer] !== undefined ? true : undefined;
 }
 
-/** Extracts what the operator's own labels and annotations say about a member's Pod, such as its role, hashes and TLS settings. */
+/**
+ * Extracts what the operator's own labels and annotations say about a member's Pod, such as its role, hashes and TLS
+ * settings.
+ */
 function operatorMetadataFacts(pod: Pod) {
   const { labels: own, annotations: notes } = pod.metadata ?? {};
   const touched = notes?.[annotations.touched];
@@ -148,8 +151,8 @@ function operatorMetadataFacts(pod: Pod) {
 }
 
 /**
- * Extracts from a member's Pod its `--auth-token` setting, and whether it serves https without requiring client certificates, or requires them only to
- * let the operator in.
+ * Extracts from a member's Pod its `--auth-token` setting, and whether it serves https without requiring client
+ * certificates, or requires them only to let the operator in.
  */
 function clientAuthFacts({ metadata, spec }: Pod) {
   const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
@@ -173,13 +176,18 @@ function containerIdentityFacts(pod: Pod) {
   };
 }
 
-/** Since when the scheduler reports the Pod as unschedulable, in milliseconds since the epoch. Undefined if it does not. */
+/**
+ * Since when the scheduler reports the Pod as unschedulable, in milliseconds since the epoch. Undefined if it does not.
+ */
 function unschedulableSince(pod: Pod): number | undefined {
   const { reason, lastTransitionTime: since } = findPodCondition(pod, 'PodScheduled') ?? {};
   return reason === 'Unschedulable' && since !== undefined ? parseTimeMs(since) : undefined;
 }
 
-/** Whether a condition dates from before the running container started. Both times are in whole seconds, from the clock of the node. */
+/**
+ * Whether a condition dates from before the running container started. Both times are in whole seconds, from the clock
+ * of the node.
+ */
 function isBeforeContainerStart(since: string | undefined, pod: Pod): boolean {
   const started = containerStateByName(pod, etcdContainerName).running?.startedAt;
   return since !== undefined && started !== undefined && parseTimeMs(since) < parseTimeMs(started);

@@ -1,4 +1,5 @@
-// The CPU and memory of a member's container: what its Pod asks for, what its kubelet has set, and the notes of the operator. Pure.
+// The CPU and memory of a member's container: what its Pod asks for, what its kubelet has set, and the notes of the
+// operator. Pure.
 import { annotations } from '../../../crd/labels.ts';
 import { findPodCondition, type Pod } from '../../../kube/objects.ts';
 import { tryParseJSON } from '../../../values/json.ts';
@@ -78,7 +79,10 @@ function unfinishedResizeOf(pod: Pod): ResourceFacts['unfinished'] {
   return found && { reason: found.reason ?? '', message: found.message ?? '' };
 }
 
-/** Parses the Pod annotations in which the operator records in-place resizes. People can edit them, so a malformed one counts as absent. */
+/**
+ * Parses the Pod annotations in which the operator records in-place resizes. People can edit them, so a malformed one
+ * counts as absent.
+ */
 function parseResizeAnnotations({ metadata }: Pod) {
   const note = <T>(name: string, is: (value: unknown) => value is T): T | undefined => {
     const value = tryParseJSON(metadata?.annotations?.[name]);

@@ -63,7 +63,10 @@ export interface SnapshotProblem {
   readonly needsPerson: boolean;
 }
 
-/** The state of this EtcdSnapshot. `over` if it is being deleted, or somebody has recreated it for another cluster: it is of no use then. */
+/**
+ * The state of this EtcdSnapshot. `over` if it is being deleted, or somebody has recreated it for another cluster: it
+ * is of no use then.
+ */
 export function versionSnapshotOf(snapshot: EtcdSnapshot, clusterName: string): VersionSnapshot {
   const { metadata, spec, status = { observedGeneration: -1 } } = snapshot;
   const isUsable = metadata?.deletionTimestamp === undefined && spec.clusterName === clusterName;
@@ -80,7 +83,10 @@ function progressOf(status: EtcdSnapshotStatus): Omit<VersionSnapshot, 'name'> {
   return { state: 'running', ...(trouble === undefined ? {} : { trouble }) };
 }
 
-/** Why a running snapshot is not complete. The last failure counts also while the next attempt runs: the cause is probably still there. */
+/**
+ * Why a running snapshot is not complete. The last failure counts also while the next attempt runs: the cause is
+ * probably still there.
+ */
 export function snapshotProblemOf({
   lastFailure,
   conditions = [],

@@ -1,4 +1,5 @@
-// What the status says about `backup.history`: the note of its controller, and what that controller needs to know about the data. Pure.
+// What the status says about `backup.history`: the note of its controller, and what that controller needs to know about
+// the data. Pure.
 import type { ConditionState } from '../../../crd/conditions.ts';
 import type { EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { historyNoteIntervalMs, historyNoteName } from '../../../crd/helpers/history-note.ts';
@@ -12,11 +13,17 @@ import type { Observed } from '../observed/observed.ts';
 /** Whether the spec enables continuous backup (`backup.history`). */
 const hasHistory = ({ cluster }: Observed): boolean => cluster.spec.backup?.history !== undefined;
 
-/** `status.backup`, from the status ConfigMap of the continuous backup. Without that ConfigMap the previous value stays: retention needs it. */
+/**
+ * `status.backup`, from the status ConfigMap of the continuous backup. Without that ConfigMap the previous value stays:
+ * retention needs it.
+ */
 export const backupStatusOf = (o: Observed): EtcdClusterStatus['backup'] =>
   hasHistory(o) ? (o.history?.backup ?? o.cluster.status?.backup) : undefined;
 
-/** The cluster's condition BackedUp for snapshot schedules and the continuous backup together: True only if each that is configured is. */
+/**
+ * The cluster's condition BackedUp for snapshot schedules and the continuous backup together: True only if each that is
+ * configured is.
+ */
 export function combineBackupConditions(
   o: Observed,
   ofSchedules: ConditionState | undefined,
@@ -32,8 +39,8 @@ export function combineBackupConditions(
 }
 
 /**
- * The BackedUp condition that the continuous backup controller has reported, or Unknown if that report is missing or stale. Otherwise the last
- * good report of a controller that cannot work would stay for ever.
+ * The BackedUp condition that the continuous backup controller has reported, or Unknown if that report is missing or
+ * stale. Otherwise the last good report of a controller that cannot work would stay for ever.
  */
 function historyVerdict(o: Observed): ConditionState {
   if (o.history !== undefined && o.now - o.history.at < 2 * historyNoteIntervalMs) return o.history.verdict;
@@ -45,12 +52,14 @@ function historyVerdict(o: Observed): ConditionState {
   };
 }
 
-/** The fields of `status.integrity` that continuous backup needs: the last equal revision, and the divergent members. */
+/**
+ * The fields of `status.integrity` that continuous backup needs: the last equal revision, and the divergent members.
+ */
 type HistoryIntegrity = Pick<NonNullable<EtcdClusterStatus['integrity']>, 'equalRevision' | 'divergent'>;
 
 /**
- * The last revision at which members were equal, and the members that diverged. The status has such a member before any rule replaces it. Both fields
- * are about one etcd cluster, and end with a restore.
+ * The last revision at which members were equal, and the members that diverged. The status has such a member before any
+ * rule replaces it. Both fields are about one etcd cluster, and end with a restore.
  */
 export function historyIntegrityOf(o: Observed): HistoryIntegrity {
   if (!hasHistory(o) || latchedClusterID(o) === undefined) return {};

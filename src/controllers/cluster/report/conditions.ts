@@ -1,4 +1,5 @@
-// The conditions of an EtcdCluster. Ready, Reconciling and Stalled follow kstatus, which `kubectl wait`, Flux and Argo CD use. Pure.
+// The conditions of an EtcdCluster. Ready, Reconciling and Stalled follow kstatus, which `kubectl wait`, Flux and Argo
+// CD use. Pure.
 import { buildCondition, type ConditionState } from '../../../crd/conditions.ts';
 import type { Condition, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { natureOf, reasons } from '../../../crd/reasons.ts';
@@ -57,8 +58,8 @@ export function clusterConditions(o: Observed, plan: Plan, failure?: ReportedFai
 }
 
 /**
- * Ready, Reconciling and Stalled, with the reason of `status.plan` and its short sentence from the table of reasons. `Stalled` has the cause: Flux shows
- * no plan.
+ * Ready, Reconciling and Stalled, with the reason of `status.plan` and its short sentence from the table of reasons.
+ * `Stalled` has the cause: Flux shows no plan.
  */
 function kstatusConditions(o: Observed, plan: Plan): KstatusConditions {
   const { kind, reason } = plan;
@@ -88,7 +89,10 @@ function kstatusMessage(o: Observed, plan: Plan): string {
     : reasons[plan.reason].meaning;
 }
 
-/** The message of the condition Stalled. It lists all mistakes in a spec, for which the message of a plan does not always have room. */
+/**
+ * The message of the condition Stalled. It lists all mistakes in a spec, for which the message of a plan does not
+ * always have room.
+ */
 const stalledMessage = (o: Observed, { reason, message }: Pick<Plan, 'reason' | 'message'>): string =>
   shortenMessage(
     reason === 'InvalidSpec' ? `The spec is invalid: ${specProblems(o).join(' ')}` : message,
@@ -98,7 +102,10 @@ const stalledMessage = (o: Observed, { reason, message }: Pick<Plan, 'reason' | 
 /** The three conditions that kstatus reads: Ready, Reconciling and Stalled. */
 type KstatusConditions = Record<'Ready' | 'Reconciling' | 'Stalled', ConditionState>;
 
-/** Ready, Reconciling and Stalled after Kubernetes has refused a step for a minute. The operator retries, but only a person can change the answer. */
+/**
+ * Ready, Reconciling and Stalled after Kubernetes has refused a step for a minute. The operator retries, but only a
+ * person can change the answer.
+ */
 const refusedStepConditions = ({ reason }: Plan, failure: ReportedFailure | undefined): KstatusConditions => ({
   Ready: { status: 'False', reason, message: reasons[reason].meaning },
   Reconciling: { status: 'False', reason, message: 'No change is in progress.' },
@@ -120,7 +127,9 @@ function notStalledMessage(o: Observed, { kind, held }: Plan): string {
     : 'The cluster works, but `status.plan.also` has a warning.';
 }
 
-/** Whether the members are as the spec asks: all healthy voters, all following as a standby, or none running at size 0. */
+/**
+ * Whether the members are as the spec asks: all healthy voters, all following as a standby, or none running at size 0.
+ */
 function hasWantedMembers(o: Observed): boolean {
   if (isHibernated(o)) return o.members.every((m) => m.pod === undefined);
   if (isStandbyCluster(o)) return areAllReplicating(o);
@@ -154,7 +163,10 @@ function availableCondition(o: Observed): ConditionState {
   );
 }
 
-/** Available=False if the client Service has no member, for example until the operator has compared the data after an outage. */
+/**
+ * Available=False if the client Service has no member, for example until the operator has compared the data after an
+ * outage.
+ */
 const noReadyMemberCondition = ({ members }: Observed): ConditionState | undefined =>
   members.some(({ pod }) => pod?.inQuorum === true)
     ? undefined
@@ -178,7 +190,10 @@ const notBootstrappedCondition: ConditionState = {
   message: 'The cluster is being created.',
 };
 
-/** Whether the cluster or its namespace is being deleted, and quorum is gone. Members end one after another then, so that is no alarm. */
+/**
+ * Whether the cluster or its namespace is being deleted, and quorum is gone. Members end one after another then, so
+ * that is no alarm.
+ */
 const isShuttingDown = (o: Observed): boolean =>
   (isClusterBeingDeleted(o) || o.isNamespaceEnding === true) && !o.membership.known;
 /** The state of Available and Degraded while a deleted cluster shuts down. */
@@ -232,7 +247,9 @@ const withResizeFallbackNote = (verdict: ConditionState, why: string | undefined
     ? verdict
     : { ...verdict, message: `${verdict.message} The change needs new Pods, because ${why}.` };
 
-/** A note for the condition UpToDate on members whose GOMEMLIMIT still follows the memory limit from before a resize. */
+/**
+ * A note for the condition UpToDate on members whose GOMEMLIMIT still follows the memory limit from before a resize.
+ */
 function staleGoMemLimitNotes({ members }: Observed): readonly string[] {
   const old = members.filter(({ pod }) => hasOldGoLimit(pod));
   return old.length === 0
@@ -273,7 +290,10 @@ function unsupportedSettingNotes(o: Observed): readonly string[] {
   return [...lacking, ...tracing, ...pendingFeatureGateNotes(o, extraFeatureGatesOf(variables))];
 }
 
-/** A note on members that lack feature gates, which an earlier operator has left out. No member restarts only because the operator is new. */
+/**
+ * A note on members that lack feature gates, which an earlier operator has left out. No member restarts only because
+ * the operator is new.
+ */
 function pendingFeatureGateNotes(o: Observed, gates: readonly string[]): readonly string[] {
   const without = o.members.filter(
     ({ ticket }) => ticket !== undefined && gates.some((gate) => !extraFeatureGatesOf(ticket.data).includes(gate)),
@@ -300,7 +320,10 @@ function degradedCondition(o: Observed, failure: ReportedFailure | undefined): C
   return alarmCondition(o, 'True') ?? healthyVotersCondition(o);
 }
 
-/** Degraded while no voter has failed: True if they are slow, or only two. With a large database, a third needs minutes to copy it. */
+/**
+ * Degraded while no voter has failed: True if they are slow, or only two. With a large database, a third needs minutes
+ * to copy it.
+ */
 function healthyVotersCondition(o: Observed): ConditionState {
   const slow = slownessOf(o);
   if (slow !== undefined) return { status: 'True', reason: slow.reason, message: slow.message };
@@ -315,7 +338,10 @@ function healthyVotersCondition(o: Observed): ConditionState {
     : { status: 'False', reason: 'AllHealthy', message: allHealthyMessage(o) };
 }
 
-/** The message of Degraded=False. Of voters that another tool added, the operator knows only the entry in the membership list. */
+/**
+ * The message of Degraded=False. Of voters that another tool added, the operator knows only the entry in the membership
+ * list.
+ */
 const allHealthyMessage = (o: Observed): string =>
   o.foreign.some((m) => !m.isLearner)
     ? 'All voters that this operator created are healthy. The others are unknown.'
@@ -324,7 +350,9 @@ const allHealthyMessage = (o: Observed): string =>
 // Whether the schedules of a cluster take their snapshots.
 // Danger avoided: snapshots have failed for weeks, and everybody notices when one is needed.
 
-/** The condition BackedUp for the snapshot schedules: each must have a recent snapshot. Undefined without a schedule. */
+/**
+ * The condition BackedUp for the snapshot schedules: each must have a recent snapshot. Undefined without a schedule.
+ */
 export function scheduledBackupCondition({ now, schedules = [] }: Observed): ConditionState | undefined {
   if (schedules.length === 0) return undefined;
   const rejected = schedules.find(({ isRejected }) => isRejected);
@@ -335,8 +363,8 @@ export function scheduledBackupCondition({ now, schedules = [] }: Observed): Con
 }
 
 /**
- * Whether a snapshot schedule has no snapshot, or its newest is older than twice the time between the last two runs. One taken since the last
- * run is never too old: a schedule can leave out weekends.
+ * Whether a snapshot schedule has no snapshot, or its newest is older than twice the time between the last two runs.
+ * One taken since the last run is never too old: a schedule can leave out weekends.
  */
 function isScheduleOverdue({ schedule, timeZone, lastSnapshot }: ScheduleFacts, now: number): boolean {
   const [last, before] = previousCronTimes(schedule, timeZone, now, 2);

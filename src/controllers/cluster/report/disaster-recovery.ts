@@ -52,7 +52,10 @@ function describeOwnData(o: Observed, copies: readonly string[]): string {
     : '';
 }
 
-/** Warns that the cluster can start empty after a disaster: its backups are on a PVC, and the `fromBackup` policy IfPresent accepts an empty one. */
+/**
+ * Warns that the cluster can start empty after a disaster: its backups are on a PVC, and the `fromBackup` policy
+ * IfPresent accepts an empty one.
+ */
 export function backupVolumeWarning({ cluster: { spec } }: Observed): Warning | undefined {
   if (fromBackupPolicy(spec) !== 'IfPresent' || spec.backup?.destination?.type !== 'VolumeClaim') return undefined;
   return {
@@ -63,7 +66,10 @@ export function backupVolumeWarning({ cluster: { spec } }: Observed): Warning | 
   };
 }
 
-/** Warns of what in the manifest of a running cluster would keep `bootstrap.fromBackup` from restoring it after a disaster. */
+/**
+ * Warns of what in the manifest of a running cluster would keep `bootstrap.fromBackup` from restoring it after a
+ * disaster.
+ */
 export function fromBackupBlockedWarning({ cluster: { spec, status } }: Observed): Warning | undefined {
   const { fromBackup } = { ...spec.bootstrap };
   if (fromBackup === undefined || fromBackup.policy === 'Never' || status?.clusterID === undefined) return undefined;

@@ -42,7 +42,10 @@ export function growthWarning(o: Observed): Warning | undefined {
   );
 }
 
-/** The cause and the advice if the StorageClass blocks the automatic growth of volumes. Reported also long before the data needs the room. */
+/**
+ * The cause and the advice if the StorageClass blocks the automatic growth of volumes. Reported also long before the
+ * data needs the room.
+ */
 function storageClassGrowthBlocker(o: Observed) {
   const obstacle = growthObstacle(o);
   if (obstacle === undefined) return undefined;
@@ -80,7 +83,10 @@ function rolloutGrowthBlocker(o: Observed) {
   );
 }
 
-/** The cause and the advice if the data fills half of the quota, and the volumes or the quota have reached their maximum. */
+/**
+ * The cause and the advice if the data fills half of the quota, and the volumes or the quota have reached their
+ * maximum.
+ */
 function sizeLimitGrowthBlocker(o: Observed) {
   const { spec } = o.cluster;
   if (!isHalfFull(o, quotaOf(spec)) || nextVolumeSize(spec) !== undefined) return undefined;

@@ -19,7 +19,10 @@ interface Exposure {
   readonly cause: string;
 }
 
-/** Vulnerabilities that expose keys, the worst first. The status has room for five warnings, so it names only the first that applies. One upgrade ends all. */
+/**
+ * Vulnerabilities that expose keys, the worst first. The status has room for five warnings, so it names only the first
+ * that applies. One upgrade ends all.
+ */
 const keyExposures: readonly Exposure[] = [
   {
     vulnerability: 'NestedTransaction',
@@ -78,8 +81,8 @@ function exposureWarning(
 }
 
 /**
- * Warns while members accept peers without TLS: etcd checks no user for raft messages. On the way to https, a member listens with http until its second
- * restart.
+ * Warns while members accept peers without TLS: etcd checks no user for raft messages. On the way to https, a member
+ * listens with http until its second restart.
  */
 function openPeerPortWarning(o: Observed): Warning | undefined {
   const isWanted = wantedTLS(o.cluster.spec).peer === 'On';

@@ -39,7 +39,10 @@ function memberStatus(o: Observed, m: ObservedMember): MemberStatus {
   });
 }
 
-/** The name of the PersistentVolume with the member's data. If the PVC was recreated under the same name, the previous volume stays: it has the data. */
+/**
+ * The name of the PersistentVolume with the member's data. If the PVC was recreated under the same name, the previous
+ * volume stays: it has the data.
+ */
 const volumeNameOf = ({ claim, latch }: ObservedMember, before: MemberStatus | undefined): string | undefined =>
   latch.claimUID === undefined || latch.claimUID === claim?.uid
     ? (claim?.volumeName ?? before?.volume)

@@ -1,9 +1,13 @@
-// `status.networkPolicy`. Only this field says later that a policy is left to delete, so other clusters need no read. Pure.
+// `status.networkPolicy`. Only this field says later that a policy is left to delete, so other clusters need no read.
+// Pure.
 import { policyNameOf } from '../gates/network-policy.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
 
-/** `status.networkPolicy`: the name of the NetworkPolicy. It is set before the operator creates the policy, and until a read shows that it is gone. */
+/**
+ * `status.networkPolicy`: the name of the NetworkPolicy. It is set before the operator creates the policy, and until a
+ * read shows that it is gone.
+ */
 export function networkPolicyStatus(o: Observed, plan: Plan): string | undefined {
   const { live, unreadable } = { ...o.networkPolicy };
   if (unreadable !== undefined) return o.cluster.status?.networkPolicy;

@@ -2,7 +2,10 @@
 // Danger avoided: the API server refuses each status, and so the operator repairs nothing.
 import type { EtcdClusterStatus } from '../../../crd/schema/status.ts';
 
-/** The status without the fields that the older CRD lacks. The operator then decides as it does with a status of that release. */
+/**
+ * The status without the fields that the older CRD lacks. The operator then decides as it does with a status of that
+ * release.
+ */
 export function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus {
   const older = structuredClone(status);
   const { plan, bootstrap, restore, recoveries = [] } = older;

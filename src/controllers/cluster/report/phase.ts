@@ -85,7 +85,10 @@ function isBeingCreated(o: Observed): boolean {
 
 // `status.rollout`.
 
-/** `status.rollout`. `member` restarts now; the name stays until the member is back. `snapshot`: the EtcdSnapshot that the operator creates now. */
+/**
+ * `status.rollout`. `member` restarts now; the name stays until the member is back. `snapshot`: the EtcdSnapshot that
+ * the operator creates now.
+ */
 export function rolloutStatus(o: Observed, snapshot?: string): EtcdClusterStatus['rollout'] {
   const voters = presumedVoters(o);
   const behind = voters.filter((m) => isOutdated(o, m));

@@ -53,7 +53,10 @@ const outageMessages: Readonly<Partial<Record<string, string>>> = {
   WaitingForQuorum: 'The cluster accepts no writes.',
 };
 
-/** The plan reasons with which the rule `pods` creates or replaces member Pods. They end the evaluation before the rule `quorum` can report. */
+/**
+ * The plan reasons with which the rule `pods` creates or replaces member Pods. They end the evaluation before the rule
+ * `quorum` can report.
+ */
 const podRepairs = new Set(['CreatingPods', 'DeletingEndedPod', 'MakingRoom', 'RecreatingPods']);
 
 /** Puts the outage first in the message of a plan that comes before the rule `quorum`, and would hide it. */
@@ -64,7 +67,10 @@ export function withOutageImpact(plan: Plan, conditions: EtcdClusterStatus['cond
   return impact !== undefined && isHidden ? { ...plan, message: `${impact} ${plan.message}` } : plan;
 }
 
-/** The `progress` field of a wait in `status.plan`. It builds on the previous one with the same reason, even if that was in `status.plan.also`. */
+/**
+ * The `progress` field of a wait in `status.plan`. It builds on the previous one with the same reason, even if that was
+ * in `status.plan.also`.
+ */
 function progressOf({ cluster, now }: ReportContext, verdict: Plan | Held | Warning): ProgressStatus | undefined {
   if (!('progress' in verdict) || verdict.progress === undefined) return undefined;
   const { plan } = cluster.status ?? {};
@@ -88,7 +94,10 @@ function planMessagesOf(plan: Plan, failure: ReportedFailure | undefined): PlanM
   });
 }
 
-/** The texts if a step fails because the namespace is terminating. Nobody can correct that, so the advice is that of the stall which delays the deletion. */
+/**
+ * The texts if a step fails because the namespace is terminating. Nobody can correct that, so the advice is that of the
+ * stall which delays the deletion.
+ */
 function terminatingNamespaceMessages({ held }: Plan): PlanMessages {
   const stall = held.find(({ kind }) => kind === 'stalled');
   return withoutUndefined<PlanMessages>({
@@ -113,7 +122,9 @@ const alsoStatus = ({ reason, message, action }: Held | Warning, progress: Progr
 const retryMessage = ({ message, degrades }: ReportedFailure): string =>
   shortenMessage(retryingMessage(message), degrades ? maxPlanMessageLength : maxSchemaMessageLength);
 
-/** The texts if Kubernetes refuses a step. `message` has its answer, possibly cut off; `kubectl get -o wide` shows it. */
+/**
+ * The texts if Kubernetes refuses a step. `message` has its answer, possibly cut off; `kubectl get -o wide` shows it.
+ */
 const refusalMessagesOf = (failure: ReportedFailure | undefined): PlanMessages | undefined =>
   isKubernetesRefusal(failure)
     ? {
@@ -123,7 +134,10 @@ const refusalMessagesOf = (failure: ReportedFailure | undefined): PlanMessages |
       }
     : undefined;
 
-/** Maps phrases of the admission plugins to the spec field to correct: Kubernetes speaks of a Pod, and the user has written an EtcdCluster. */
+/**
+ * Maps phrases of the admission plugins to the spec field to correct: Kubernetes speaks of a Pod, and the user has
+ * written an EtcdCluster.
+ */
 const adviceByAdmissionError: readonly (readonly [RegExp, string])[] = [
   [/no PriorityClass with name/, 'Create the PriorityClass, or correct `spec.pod.priorityClassName`'],
   [/RuntimeClass "[^"]*" not found/, 'Create the RuntimeClass, or correct `spec.pod.runtimeClassName`'],
@@ -142,7 +156,10 @@ const refusalAdvice = (refusal: string): string =>
   adviceByAdmissionError.find(([phrase]) => phrase.test(refusal))?.[1] ??
   'Fix what Kubernetes names: the spec, a quota, a policy or a missing permission';
 
-/** The cause in a refusal of Kubernetes, without `pods "x" is forbidden`: the step has named the object already, and the cause then has more room. */
+/**
+ * The cause in a refusal of Kubernetes, without `pods "x" is forbidden`: the step has named the object already, and the
+ * cause then has more room.
+ */
 export const refusalCauseOf = (refusal: string): string =>
   stripUnusableSCCs(refusal).replace(/: \S+ "[^"]+" is (forbidden|invalid): /, ': ');
 
@@ -158,11 +175,16 @@ export function shortenMessage(text: string | undefined, length = maxPlanMessage
   return text && truncate(text, length);
 }
 
-/** Whether another wait makes this one redundant: the wait for a replacement already says what the replacement lacks. */
+/**
+ * Whether another wait makes this one redundant: the wait for a replacement already says what the replacement lacks.
+ */
 const isExplainedBy = ({ held, reason }: Plan, { reason: other }: Held): boolean =>
   other === 'WaitingForMembers' && [reason, ...held.map((h) => h.reason)].includes('WaitingForReplacement');
 
-/** Computes `status.history`: the operator's last 20 plans for the cluster, the newest first. A plan enters it when another one replaces it. */
+/**
+ * Computes `status.history`: the operator's last 20 plans for the cluster, the newest first. A plan enters it when
+ * another one replaces it.
+ */
 export function planHistory(o: ReportContext, plan: Plan): PastPlan[] {
   const { plan: before, history: past = [] } = o.cluster.status ?? {};
   if (before === undefined || (before.kind === planKindNames[plan.kind] && before.reason === plan.reason))
@@ -176,7 +198,10 @@ export function planHistory(o: ReportContext, plan: Plan): PastPlan[] {
 /** Reasons of plans that need attention, so their Event is a Warning. */
 const warningReasons = new Set(['MemberDown', 'RestartingStuckMember']);
 
-/** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy, slow or missing voters, a recovery, and where a failure ends by itself. */
+/**
+ * The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy, slow or missing
+ * voters, a recovery, and where a failure ends by itself.
+ */
 const degradedReasonOf = (status: EtcdClusterStatus | undefined): string | undefined => {
   const degraded = status?.conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True');
   return ['MembersUnhealthy', 'MemberDegraded', 'ClusterSlow', 'TwoVoters', 'Recovering'].includes(
@@ -238,11 +263,17 @@ export interface ReportedFailure {
   readonly degrades: boolean;
 }
 
-/** Whether Kubernetes refuses the step as forbidden or invalid: for example a quota, an admission policy, or a PriorityClass that does not exist. */
+/**
+ * Whether Kubernetes refuses the step as forbidden or invalid: for example a quota, an admission policy, or a
+ * PriorityClass that does not exist.
+ */
 const isKubernetesRefusal = (failure: ReportedFailure | undefined): failure is ReportedFailure =>
   failure?.degrades === true && ['Forbidden', 'Invalid'].includes(failure.reason);
 
-/** Whether Kubernetes has refused the same act for a minute. Some refusals end within seconds: a new namespace has no ServiceAccount at first. */
+/**
+ * Whether Kubernetes has refused the same act for a minute. Some refusals end within seconds: a new namespace has no
+ * ServiceAccount at first.
+ */
 export function isRefusedForLong(
   { cluster, now }: Observed,
   plan: Plan,

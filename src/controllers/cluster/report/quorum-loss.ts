@@ -16,7 +16,10 @@ import { isHibernated } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
 import { quorumRule } from '../rules/quorum/quorum.ts';
 
-/** `status.quorumLoss`. Undefined while the cluster has a quorum, or can get it back without a person. Also if all data is in memory, which no Pod can copy. */
+/**
+ * `status.quorumLoss`. Undefined while the cluster has a quorum, or can get it back without a person. Also if all data
+ * is in memory, which no Pod can copy.
+ */
 export function quorumLossStatusOf(o: Observed): QuorumLossStatus | undefined {
   if (isHibernated(o) || quorumRule.decide(o)?.reason !== 'QuorumLost') return undefined;
   const voters = presumedVoters(o);
@@ -38,7 +41,10 @@ export function quorumLossStatusOf(o: Observed): QuorumLossStatus | undefined {
 /** An entry of `status.quorumLoss.survivors`: a member that still has data, with its last raft index. */
 type SurvivorStatus = QuorumLossStatus['survivors'][number];
 
-/** A survivor with its last known raft index. After a restart, a member without quorum answers no client, but what it answered before is still true. */
+/**
+ * A survivor with its last known raft index. After a restart, a member without quorum answers no client, but what it
+ * answered before is still true.
+ */
 function survivorStatusOf(o: Observed, name: string): SurvivorStatus {
   const m = o.members.find((each) => each.name === name);
   const before = o.cluster.status?.quorumLoss?.survivors.find((each) => each.name === name);
@@ -81,10 +87,16 @@ function recoverySourceOf(
   };
 }
 
-/** The highest raft index and revision are rounded down to a multiple of this, so that writes to etcd rarely change the status. */
+/**
+ * The highest raft index and revision are rounded down to a multiple of this, so that writes to etcd rarely change the
+ * status.
+ */
 const granularity = 1_000_000;
 
-/** The highest raft index or revision ever seen, rounded down. It is kept for a later restore, when possibly no member answers any more. */
+/**
+ * The highest raft index or revision ever seen, rounded down. It is kept for a later restore, when possibly no member
+ * answers any more.
+ */
 export function highestSeen(
   { members }: Observed,
   field: 'raftIndex' | 'headerRevision',

@@ -99,7 +99,10 @@ function plannedStepStatus(o: Observed, plan: Plan): StepStatus | undefined {
   return { kind, target, sinceTime: isSame ? before.sinceTime : rfc3339(o.now) };
 }
 
-/** The status fields that say which etcd cluster this is. After the start of the first member, only the restore of a snapshot changes that. */
+/**
+ * The status fields that say which etcd cluster this is. After the start of the first member, only the restore of a
+ * snapshot changes that.
+ */
 function identityStatusOf(o: Observed, plan: Plan): IdentityStatus {
   const { bootstrap, restore, recoveries } = o.cluster.status ?? {};
   const before = { clusterID: latchedClusterID(o), bootstrap, restore, recoveries: recoveriesOf(o) };
@@ -114,8 +117,8 @@ function identityStatusOf(o: Observed, plan: Plan): IdentityStatus {
 }
 
 /**
- * The identity fields after a new bootstrap record. A recovery can begin again, with another version or first member. The CRD accepts that only together with a change
- * of the recovery: it gets a later time.
+ * The identity fields after a new bootstrap record. A recovery can begin again, with another version or first member.
+ * The CRD accepts that only together with a change of the recovery: it gets a later time.
  */
 function identityAfterNewBootstrap({ cluster, now }: Observed, bootstrap: IdentityStatus['bootstrap']): IdentityStatus {
   const { bootstrap: { startTime } = {}, recoveries = [], clusterID } = cluster.status ?? {};
@@ -129,13 +132,19 @@ function identityAfterNewBootstrap({ cluster, now }: Observed, bootstrap: Identi
 /** The first step of a plan; undefined unless it is an act. */
 const firstStep = (plan: Plan): Step | undefined => (plan.kind === 'act' ? plan.steps[0] : undefined);
 
-/** The status fields `bootstrap` and `recoveries` once a restore or recovery replaces the data. The old cluster ID is dropped. */
+/**
+ * The status fields `bootstrap` and `recoveries` once a restore or recovery replaces the data. The old cluster ID is
+ * dropped.
+ */
 const identityAfterDataReplacement = (
   { bootstrap, recovery }: Extract<Step, { kind: 'ReplaceData' }>,
   recoveries: EtcdClusterStatus['recoveries'] = [],
 ): IdentityStatus => ({ bootstrap, recoveries: [...recoveries, recovery].slice(-16) });
 
-/** The identity fields after an abandoned recovery. The list stays also if it is empty: the CRD accepts the loss of `bootstrap` only with a changed list. */
+/**
+ * The identity fields after an abandoned recovery. The list stays also if it is empty: the CRD accepts the loss of
+ * `bootstrap` only with a changed list.
+ */
 const identityBeforeLastRecovery = (recoveries: EtcdClusterStatus['recoveries'] = []): IdentityStatus => ({
   clusterID: recoveries.at(-1)?.clusterID,
   recoveries: recoveries.slice(0, -1),
@@ -224,8 +233,8 @@ function storageSizeFields(o: Observed) {
 }
 
 /**
- * The size of the smallest volume of a voter. Admission lets users set `storage.size` back to this. The smallest volume counts: no database is larger
- * than its quota there, because one alarm stops the writes of all members.
+ * The size of the smallest volume of a voter. Admission lets users set `storage.size` back to this. The smallest volume
+ * counts: no database is larger than its quota there, because one alarm stops the writes of all members.
  */
 function smallestVolumeSize(o: Observed): string | undefined {
   const sizes = presumedVoters(o).flatMap(({ claim }) =>
@@ -234,7 +243,10 @@ function smallestVolumeSize(o: Observed): string | undefined {
   return sizes.length === 0 ? undefined : formatExactBytes(Math.min(...sizes));
 }
 
-/** `status.auth`: whether etcd has authentication on. Undefined until clients are let in for the first time: `awaitsAuth` relies on that. */
+/**
+ * `status.auth`: whether etcd has authentication on. Undefined until clients are let in for the first time:
+ * `awaitsAuth` relies on that.
+ */
 function authStatus(o: Observed): EtcdClusterStatus['auth'] {
   if (latchedClusterID(o) === undefined || awaitsAuth(o)) return undefined;
   if (o.auth !== undefined) return { enabled: isAuthOn(o) };
@@ -318,7 +330,10 @@ function clientSchemeOf(members: readonly { readonly client: string }[], wanted:
   return wanted === 'Off' || members.some(isOff) ? 'http:' : 'https:';
 }
 
-/** The TLS mode of all members, as the API names it. `Changing`: members differ, or are halfway through a change of the mode. */
+/**
+ * The TLS mode of all members, as the API names it. `Changing`: members differ, or are halfway through a change of the
+ * mode.
+ */
 function commonTLSMode(modes: readonly string[]): string {
   const [mode = 'Off', ...others] = new Set(modes);
   return others.length > 0 ? 'Changing' : (apiTLSModeNames[mode] ?? mode);

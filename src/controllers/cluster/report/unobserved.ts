@@ -1,4 +1,5 @@
-// Plan and status of a cluster that the operator does not observe: it lacks a permission, or a limit of the namespace is reached. Pure.
+// Plan and status of a cluster that the operator does not observe: it lacks a permission, or a limit of the namespace
+// is reached. Pure.
 import { buildCondition, type ConditionState } from '../../../crd/conditions.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { reasons, type Reason } from '../../../crd/reasons.ts';
@@ -27,8 +28,8 @@ interface UnobservedCause {
 }
 
 /**
- * The report if the operator lacks a permission. `now` in milliseconds. `refusal`: the message of the API server. It begins with verb and kind, so a
- * message that is cut off still has them.
+ * The report if the operator lacks a permission. `now` in milliseconds. `refusal`: the message of the API server. It
+ * begins with verb and kind, so a message that is cut off still has them.
  */
 export function reportMissingPermission(cluster: EtcdCluster, now: number, refusal: string): UnobservedReport {
   const cause = refusal.replace(/\.$/, '');
@@ -43,7 +44,9 @@ export function reportMissingPermission(cluster: EtcdCluster, now: number, refus
   });
 }
 
-/** The report if the namespace has more objects than the operator reads. `refusal`: which objects exceed which limit. */
+/**
+ * The report if the namespace has more objects than the operator reads. `refusal`: which objects exceed which limit.
+ */
 export function reportTooManyObjects(cluster: EtcdCluster, now: number, refusal: string): UnobservedReport {
   const message = `The operator changes and repairs nothing, because ${refusal}.`;
   return buildUnobservedReport(cluster, now, {

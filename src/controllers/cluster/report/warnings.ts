@@ -64,7 +64,10 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
 /** All warnings about lasting risks of a cluster, for `status.plan.also`. */
 export const warningsOf = (o: Observed): readonly Warning[] => warningChecks.flatMap((check) => check(o) ?? []);
 
-/** Warns of members that run without the client Service. They stay Available: writes still reach them at their own addresses, and restores rely on that condition. */
+/**
+ * Warns of members that run without the client Service. They stay Available: writes still reach them at their own
+ * addresses, and restores rely on that condition.
+ */
 function noClientServiceWarning(o: Observed): Warning | undefined {
   const name = clientServiceName(clusterName(o).name);
   const isEnding = isClusterBeingDeleted(o) || o.isNamespaceEnding === true;
@@ -79,7 +82,10 @@ function noClientServiceWarning(o: Observed): Warning | undefined {
   };
 }
 
-/** The certificate controller's warning about the deadline of a CA rotation. None without client TLS: that controller can have stopped, leaving it stale. */
+/**
+ * The certificate controller's warning about the deadline of a CA rotation. None without client TLS: that controller
+ * can have stopped, leaving it stale.
+ */
 function caRotationWarning({ certificates, members }: Observed): Warning | undefined {
   return members.some((m) => currentTLS(m).client !== 'Off') ? certificates?.notice : undefined;
 }
@@ -98,7 +104,10 @@ function uncheckedMemberWarning(o: Observed): Warning | undefined {
 /** A smaller database gets no warning about memory: nodes mostly have that much page cache to spare. */
 const smallDatabaseBytes = 512 * 2 ** 20;
 
-/** Warns of members with less memory than the database. It goes by the file, because the size in use changes with each compaction. */
+/**
+ * Warns of members with less memory than the database. It goes by the file, because the size in use changes with each
+ * compaction.
+ */
 function lowMemoryWarning(o: Observed): Warning | undefined {
   const bytes = largestDatabaseBytes(o);
   const small = bytes < smallDatabaseBytes ? [] : o.members.filter((m) => memoryBytesOf(m) < bytes);
@@ -111,13 +120,19 @@ function lowMemoryWarning(o: Observed): Warning | undefined {
   };
 }
 
-/** The memory limit of a member, or else its request. From the Pod, because an autoscaler can have changed it. Infinity without either. */
+/**
+ * The memory limit of a member, or else its request. From the Pod, because an autoscaler can have changed it. Infinity
+ * without either.
+ */
 function memoryBytesOf({ pod }: ObservedMember): number {
   const { limits, requests } = pod?.resources?.asked ?? {};
   return wholeQuantity({ ...requests, ...limits }['memory'] ?? '') ?? Infinity;
 }
 
-/** Warns if a voter runs an early patch release of etcd 3.4, which can revoke live leases, or cannot bump the revision in a restore. */
+/**
+ * Warns if a voter runs an early patch release of etcd 3.4, which can revoke live leases, or cannot bump the revision
+ * in a restore.
+ */
 function earlyPatchWarning(o: Observed): Warning | undefined {
   const version = voterVersions(o).find((each) => !isVersionAtLeast(each, leasesSurviveStallFrom));
   if (version === undefined) return undefined;
@@ -155,7 +170,9 @@ function tracingWithoutCAWarning(o: Observed): Warning | undefined {
   };
 }
 
-/** Warns that the feeder sends the source's password over http: the only case in which a password travels without TLS. */
+/**
+ * Warns that the feeder sends the source's password over http: the only case in which a password travels without TLS.
+ */
 function plaintextPasswordWarning({ standby }: Observed): Warning | undefined {
   if (standby?.state?.source?.isPasswordPlain !== true) return undefined;
   return {

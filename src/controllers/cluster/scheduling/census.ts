@@ -1,4 +1,5 @@
-// Tracks which clusters exist in each shard of the namespaces, as the watch reports it. Replicas weigh their shards by it.
+// Tracks which clusters exist in each shard of the namespaces, as the watch reports it. Replicas weigh their shards by
+// it.
 import { shardOf } from '../../../kube/sharding/shard-table.ts';
 import { namespaceOfKey } from '../../../values/object-key.ts';
 

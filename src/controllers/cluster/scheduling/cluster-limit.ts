@@ -1,5 +1,6 @@
-// Limits the EtcdClusters of one namespace, because each one costs memory, metrics and requests. A cluster that the operator has ever worked on
-// always counts and is never refused: only the operator writes the status that shows this. Of a refused cluster, only the key is kept.
+// Limits the EtcdClusters of one namespace, because each one costs memory, metrics and requests. A cluster that the
+// operator has ever worked on always counts and is never refused: only the operator writes the status that shows this.
+// Of a refused cluster, only the key is kept.
 import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../crd/kinds.ts';
 import { orAbsent } from '../../../kube/absent.ts';
@@ -69,7 +70,9 @@ export class ClusterLimit {
     return this.#candidates.get(key) === 'told';
   }
 
-  /** Called before each reconcile. False: the cluster is over the limit and is not reconciled, and its status says why. */
+  /**
+   * Called before each reconcile. False: the cluster is over the limit and is not reconciled, and its status says why.
+   */
   async tryAdmit(ports: AdmissionPorts, key: string): Promise<boolean> {
     if (!this.#candidates.has(key)) return true;
     if (this.#hasRoom(key)) this.#admit(key);

@@ -1,6 +1,7 @@
-// Limits how many clusters are created concurrently. Otherwise the PVC and the Pod of a repair would wait behind a thousand others: for the provisioner, for
-// the scheduler, and for the kubelet. A creation that makes no progress continues without a slot, so it blocks no other.
-// Losing this state only lets more clusters begin at once. The numbers: docs/decisions/0041-overload.md
+// Limits how many clusters are created concurrently. Otherwise the PVC and the Pod of a repair would wait behind a
+// thousand others: for the provisioner, for the scheduler, and for the kubelet. A creation that makes no progress
+// continues without a slot, so it blocks no other. Losing this state only lets more clusters begin at once. The
+// numbers: docs/decisions/0041-overload.md
 import type { EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { namespaceOfKey } from '../../../values/object-key.ts';
 import { parseTimeMs } from '../../../values/time.ts';
@@ -10,13 +11,19 @@ const creationConcurrency = 16;
 /** How many new EtcdClusters are created at the same time while any cluster is under repair. */
 const creationConcurrencyDuringRepair = 4;
 
-/** A creation loses its slot when its plan is this old. A repair counts until the cluster is healthy, and at most for this time after an act. */
+/**
+ * A creation loses its slot when its plan is this old. A repair counts until the cluster is healthy, and at most for
+ * this time after an act.
+ */
 const progressTimeoutMs = 15_000;
 
 /** The longest that a creation holds a slot. Covers one whose plans loop, or that the operator cannot observe. */
 const maxSlotMs = 60_000;
 
-/** Debounces watch events of a creation. While others wait, one reconcile for all that Kubernetes has done in this time, instead of one for each change. */
+/**
+ * Debounces watch events of a creation. While others wait, one reconcile for all that Kubernetes has done in this time,
+ * instead of one for each change.
+ */
 const changeDebounceMs = 1_000;
 
 /** Plan reasons after which a creation only waits for Kubernetes and the members. */
@@ -29,7 +36,10 @@ const passivePlanReasons = new Set([
   'ApplyingBudget',
 ]);
 
-/** The slot of a cluster that is being created: since when it holds it, and whether it only waits for Kubernetes and the members. */
+/**
+ * The slot of a cluster that is being created: since when it holds it, and whether it only waits for Kubernetes and the
+ * members.
+ */
 interface CreationSlot {
   readonly since: number;
   isUpToOthers: boolean;
@@ -39,7 +49,10 @@ interface CreationSlot {
 export class CreationLimiter {
   readonly #now: () => number;
   readonly #onSlot: (key: string) => void;
-  /** Waiting clusters by namespace. Namespaces are served round-robin: one with 300 new clusters does not hold up another. */
+  /**
+   * Waiting clusters by namespace. Namespaces are served round-robin: one with 300 new clusters does not hold up
+   * another.
+   */
   readonly #waiting = new Map<string, Set<string>>();
   #waitingCount = 0;
   readonly #running = new Map<string, CreationSlot>();
@@ -68,7 +81,10 @@ export class CreationLimiter {
     return false;
   }
 
-  /** Updates slots and repairs after each observation of any cluster. Without a status, the cluster is deleted, or another replica works on it. */
+  /**
+   * Updates slots and repairs after each observation of any cluster. Without a status, the cluster is deleted, or
+   * another replica works on it.
+   */
   note(key: string, status: EtcdClusterStatus | undefined): void {
     if (status !== undefined && (isCreation(status) || (this.#running.has(key) && isUnsettled(status)))) {
       this.#noteCreation(key, status);
@@ -164,10 +180,15 @@ export class CreationLimiter {
   }
 }
 
-/** Whether the operator still acts on a new cluster, or it is Degraded. It then keeps its creation slot: a first member that is late needs no repair. */
+/**
+ * Whether the operator still acts on a new cluster, or it is Degraded. It then keeps its creation slot: a first member
+ * that is late needs no repair.
+ */
 const isUnsettled = ({ phase, plan }: EtcdClusterStatus): boolean => plan?.kind === 'Act' || phase === 'Degraded';
 
-/** Whether the status is that of a cluster being created. One whose spec stops it at the start asks for a slot again. */
+/**
+ * Whether the status is that of a cluster being created. One whose spec stops it at the start asks for a slot again.
+ */
 function isCreation({ phase, plan, clusterID, bootstrap }: EtcdClusterStatus): boolean {
   if (phase === 'Creating') return true;
   return phase === 'ActionNeeded' && clusterID === undefined && (bootstrap !== undefined || plan?.kind === 'Act');

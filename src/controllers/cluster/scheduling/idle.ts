@@ -1,6 +1,7 @@
-// Whether a cluster is idle, and until when. The reconcile of an idle cluster is only a health probe (observe/health-probe.ts): it decides and writes
-// nothing.
-// Danger avoided: a status that is late. So a cluster is idle only while the watches and the probe see all that a full reconcile would see. Pure.
+// Whether a cluster is idle, and until when. The reconcile of an idle cluster is only a health probe
+// (observe/health-probe.ts): it decides and writes nothing.
+// Danger avoided: a status that is late. So a cluster is idle only while the watches and the probe see all that a full
+// reconcile would see. Pure.
 // Why this way: docs/decisions/0039-idle-clusters.md
 import { natureOf } from '../../../crd/reasons.ts';
 import { deepEqual } from '../../../values/deep-equal.ts';
@@ -35,8 +36,8 @@ function hasNothingToDo(o: Observed): boolean {
 }
 
 /**
- * The fields of an observation whose changes a watch or the health probe reports, or that `nextReadAt` schedules. With any other field, each reconcile
- * reads something.
+ * The fields of an observation whose changes a watch or the health probe reports, or that `nextReadAt` schedules. With
+ * any other field, each reconcile reads something.
  */
 const watchedFields: ReadonlySet<string> = new Set<keyof Observed>([
   'auth',
@@ -73,7 +74,10 @@ const isFullyWatched = ({ observed: o, reads }: Observation): boolean =>
   o.services.length === reads.services.length &&
   Object.values(reads.foundPods).every((pod) => pod === 'gone');
 
-/** Whether all members with a Pod are healthy voters, the state of authentication is known where it matters, and nothing is timed or sampled. */
+/**
+ * Whether all members with a Pod are healthy voters, the state of authentication is known where it matters, and nothing
+ * is timed or sampled.
+ */
 function isSteadilyHealthy({ observed: o, asked }: Observation): boolean {
   const running = o.members.filter(({ pod }) => pod !== undefined);
   const lacksAuth = o.auth === undefined && asked.some(({ tls }) => tls !== undefined || hasUsers(o));
@@ -95,7 +99,10 @@ function isProbeableVoter(m: ObservedMember): boolean {
 /** The longest time between two full reconciles of an idle cluster. */
 export const maxIdleMs = 60_000;
 
-/** When the next periodic read is due, of what no watch reports: Secrets, users, and the hashes of compactions. Or when new sizes are due in the status. */
+/**
+ * When the next periodic read is due, of what no watch reports: Secrets, users, and the hashes of compactions. Or when
+ * new sizes are due in the status.
+ */
 function nextReadAt({ now, members, auth, login, collectorCA, compaction, earlier }: Observed): number {
   const numbersDue = (earlier?.numbersAt ?? 0) + sizeUpdateIntervalMs;
   const isCompared = compaction !== undefined && members.filter(isVoter).length > 1;
@@ -108,8 +115,8 @@ function nextReadAt({ now, members, auth, login, collectorCA, compaction, earlie
 }
 
 /**
- * Whether plan and status will be the same at `until`: evaluates the rules for that time. So no rule has to announce that a window opens, or that a
- * snapshot is late.
+ * Whether plan and status will be the same at `until`: evaluates the rules for that time. So no rule has to announce
+ * that a window opens, or that a snapshot is late.
  */
 function staysIdleUntil(o: Observed, until: number): boolean {
   const later = { ...o, now: until - 1 };
@@ -117,13 +124,17 @@ function staysIdleUntil(o: Observed, until: number): boolean {
 }
 
 /**
- * The interval between health probes of an idle cluster, on a replica with this many clusters. It allows a hundred probes a second, as long as a hanging
- * member still shows in the status within 15 s. Kubernetes reports a killed member.
+ * The interval between health probes of an idle cluster, on a replica with this many clusters. It allows a hundred
+ * probes a second, as long as a hanging member still shows in the status within 15 s. Kubernetes reports a killed
+ * member.
  */
 export const healthProbeIntervalMs = (clusters: number): number => Math.min(8_000, Math.max(5_000, clusters * 10));
 
 /** The grid to which long requeue delays are aligned, so that health probes run in batches. */
 const tickMs = 500;
 
-/** Shortens a long delay to end on a tick, so that the health probes of many clusters run together. A process that wakes up for each one needs more CPU. */
+/**
+ * Shortens a long delay to end on a tick, so that the health probes of many clusters run together. A process that wakes
+ * up for each one needs more CPU.
+ */
 export const alignToTick = (ms: number, now: number): number => (ms < 10 * tickMs ? ms : ms - ((now + ms) % tickMs));

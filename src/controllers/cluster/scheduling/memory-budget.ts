@@ -1,4 +1,5 @@
-// Bounds what the operator remembers of the clusters of one namespace. Users can make their specs, Pods and ConfigMaps very large.
+// Bounds what the operator remembers of the clusters of one namespace. Users can make their specs, Pods and ConfigMaps
+// very large.
 import { KubeError } from '../../../errors.ts';
 import { CacheBudget, type CacheAccount } from '../../../kube/cache-budget.ts';
 import { namespaceOfKey } from '../../../values/object-key.ts';
@@ -7,7 +8,10 @@ import type { NamespaceBudgets } from '../../runtime/budgets.ts';
 import type { KubeReads } from '../observe/kube.ts';
 import type { Observed } from '../observed/observed.ts';
 
-/** Only the part of an observation above this size counts against the budget, so large clusters never stop the repair of ordinary ones. */
+/**
+ * Only the part of an observation above this size counts against the budget, so large clusters never stop the repair of
+ * ordinary ones.
+ */
 const exemptObservationBytes = 128 * 1024;
 
 /** Limits, per namespace, the operator's heap for the cached reads and the observations of clusters. */
@@ -28,8 +32,8 @@ export class MemoryBudget {
   }
 
   /**
-   * Reserves memory for an observation, or returns a TooLarge error. Decisions compare an observation with the last one, so a cluster whose observation
-   * cannot be kept gets none.
+   * Reserves memory for an observation, or returns a TooLarge error. Decisions compare an observation with the last
+   * one, so a cluster whose observation cannot be kept gets none.
    */
   reserveObservation(key: string, observed: Observed): KubeError | undefined {
     if (this.#observations.reserve(key, Math.max(0, estimateHeapBytes(observed) - exemptObservationBytes)))

@@ -1,12 +1,15 @@
-// The queue priority of each cluster: repairs first, then everything else that runs, and creations last. The phases come from the watch, so they are known
-// before the first reconcile: after a start, unhealthy clusters go first.
+// The queue priority of each cluster: repairs first, then everything else that runs, and creations last. The phases
+// come from the watch, so they are known before the first reconcile: after a start, unhealthy clusters go first.
 import type { EtcdCluster, EtcdClusterStatus, Phase } from '../../../crd/schema/etcdcluster.ts';
 import type { Priority } from '../../../kube/queue/priority-queues.ts';
 import { findPodCondition, type Pod } from '../../../kube/objects.ts';
 import type { WatchChangeType } from '../../../kube/watcher.ts';
 import { memberNameOfObject } from '../observe/join.ts';
 
-/** The priority that follows from the status alone. `quiet`: `usual`, but urgent after a change of one of its objects, which can be the loss of a member. */
+/**
+ * The priority that follows from the status alone. `quiet`: `usual`, but urgent after a change of one of its objects,
+ * which can be the loss of a member.
+ */
 type BasePriority = Priority | 'quiet';
 
 /** The priority in the reconcile queue for each phase of an EtcdCluster. */
@@ -43,7 +46,10 @@ export class ClusterPriorities {
   readonly #ready = new Map<string, Set<string>>();
   readonly #isStuck: (key: string) => boolean;
 
-  /** `isStuck`: the creation of the cluster makes no progress. Its reconciles can be slow, for example with a webhook that does not answer. */
+  /**
+   * `isStuck`: the creation of the cluster makes no progress. Its reconciles can be slow, for example with a webhook
+   * that does not answer.
+   */
   constructor(isStuck: (key: string) => boolean) {
     this.#isStuck = isStuck;
   }
@@ -86,8 +92,8 @@ export class ClusterPriorities {
   }
 
   /**
-   * Whether a Healthy cluster has fewer ready Pods than members. A replica that has just started has seen no change, and the status dates from the
-   * previous replica.
+   * Whether a Healthy cluster has fewer ready Pods than members. A replica that has just started has seen no change,
+   * and the status dates from the previous replica.
    */
   #lacksReadyPod(key: string): boolean {
     return (this.#ready.get(key)?.size ?? 0) < (this.#sizes.get(key) ?? 0);

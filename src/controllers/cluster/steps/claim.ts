@@ -86,8 +86,8 @@ export const latchSteps: StepDefinitions<LatchStep> = {
 };
 
 /**
- * The step that records member state (the latch) as annotations on the member's PVC. With storage in memory they go to the Pod, and are lost
- * with it, as the data is.
+ * The step that records member state (the latch) as annotations on the member's PVC. With storage in memory they go to
+ * the Pod, and are lost with it, as the data is.
  */
 export function latchStep(m: ObservedMember, latch: Latch): LatchStep[] {
   if (m.claim !== undefined) return [{ kind: 'Latch', member: m.name, on: 'Claim', uid: m.claim.uid, latch }];
@@ -95,7 +95,9 @@ export function latchStep(m: ObservedMember, latch: Latch): LatchStep[] {
   return [];
 }
 
-/** The UIDs of the PVC and the volume that the member starts on for the first time. Empty where they are noted already. */
+/**
+ * The UIDs of the PVC and the volume that the member starts on for the first time. Empty where they are noted already.
+ */
 export function storageUIDsOf(m: ObservedMember): Pick<Latch, 'claimUID' | 'volumeUID'> {
   if (m.claim === undefined || m.latch.claimUID !== undefined) return {};
   const { uid: claimUID, volumeUID } = m.claim;

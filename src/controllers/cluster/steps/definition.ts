@@ -1,4 +1,5 @@
-// What every step has: how it is executed, and its description for `explain`. Each subject (Pods, PVCs, membership, …) has a file with its steps.
+// What every step has: how it is executed, and its description for `explain`. Each subject (Pods, PVCs, membership, …)
+// has a file with its steps.
 import type { AddressedOrder, FeederState } from '../../../agent/protocol/feed-task.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
 import type { Kube } from '../../../kube/kube.ts';
@@ -39,7 +40,10 @@ export const withUID = <T extends KubeObject>(object: T, uid: string): T => ({
   metadata: { ...object.metadata, uid },
 });
 
-/** Formats labels or annotations for a step's description as `: a=1 b=2`, without the prefix `etcdoperator.dev/`. Empty without entries. */
+/**
+ * Formats labels or annotations for a step's description as `: a=1 b=2`, without the prefix `etcdoperator.dev/`. Empty
+ * without entries.
+ */
 export function formatKeyValues(all: Readonly<Record<string, unknown>>): string {
   const pairs = Object.entries(all).map(([key, value]) => `${key.replace('etcdoperator.dev/', '')}=${String(value)}`);
   return pairs.length === 0 ? '' : `: ${pairs.join(' ')}`;

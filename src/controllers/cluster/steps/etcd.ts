@@ -1,4 +1,5 @@
-// Steps that change the membership, the version, the alarms or the databases of etcd. Each request goes to a member that has answered in this observation.
+// Steps that change the membership, the version, the alarms or the databases of etcd. Each request goes to a member
+// that has answered in this observation.
 import { Bug } from '../../../errors.ts';
 import { toEtcdEndpoint, fromHex } from '../../../etcd/endpoint.ts';
 import type { Alarm } from '../../../etcd/etcd.ts';
@@ -96,7 +97,10 @@ export const moveLeaderTo = (next: ObservedMember, { name }: ObservedMember): Me
   via: name,
 });
 
-/** The endpoint of a member, with its identity from this observation: the client refuses the call if another member answers at this address now. */
+/**
+ * The endpoint of a member, with its identity from this observation: the client refuses the call if another member
+ * answers at this address now.
+ */
 export function memberEndpoint(o: Observed, name: string) {
   const member = o.members.find((m) => m.name === name);
   const host = member?.pod?.ip;

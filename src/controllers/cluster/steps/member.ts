@@ -49,8 +49,8 @@ export function createPodStep(
 }
 
 /**
- * Marks a Pod that requires client certificates only so that the operator gets in. The rule `login` restarts such a member as soon as it can. A member
- * in memory has to be replaced, as in any rollout.
+ * Marks a Pod that requires client certificates only so that the operator gets in. The rule `login` restarts such a
+ * member as soon as it can. A member in memory has to be replaced, as in any rollout.
  */
 const withOperatorAccessAnnotation = (pod: Pod): Pod => ({
   ...pod,
@@ -60,15 +60,16 @@ const withOperatorAccessAnnotation = (pod: Pod): Pod => ({
 /** Returns the steps that end the Pod of a member: a deletion or an eviction. */
 export type EndPod = (m: ObservedMember) => readonly Step[];
 /**
- * The TLS settings of the next Pod, as noted on the PVC. A member with storage in memory has no PVC, and no Pod with notes either, so it gets those of a
- * new member.
+ * The TLS settings of the next Pod, as noted on the PVC. A member with storage in memory has no PVC, and no Pod with
+ * notes either, so it gets those of a new member.
  */
 const tlsAtStart = (o: Observed, m: ObservedMember | undefined): MemberTLS =>
   m?.claim === undefined ? tlsOfNewMember(o) : notedTLS(m.latch);
 
 /**
- * Changes a member to the current spec and this version. If only the image differs, the Pod gets the new image. Otherwise `end` deletes or
- * evicts the Pod, and the rule `pods` creates it again. The version is noted first: if the Pod is lost in between, the new Pod has it too.
+ * Changes a member to the current spec and this version. If only the image differs, the Pod gets the new image.
+ * Otherwise `end` deletes or evicts the Pod, and the rule `pods` creates it again. The version is noted first: if the
+ * Pod is lost in between, the new Pod has it too.
  */
 export function stepsToUpdate(o: Observed, m: ObservedMember, version: string, end: EndPod): Step[] {
   const { pod } = m;
@@ -125,14 +126,20 @@ interface NewMemberClaim extends Omit<NewMemberPod, 'role'> {
   readonly notes?: Latch;
 }
 
-/** The steps that create a member's PVC and Service, but no Pod yet: the PVC is marked to get the data of a snapshot first. */
+/**
+ * The steps that create a member's PVC and Service, but no Pod yet: the PVC is marked to get the data of a snapshot
+ * first.
+ */
 export function createMemberToRestoreSteps(o: Observed, { member, ...rest }: NewMemberClaim): Step[] {
   const claim = claimToRestore(o, { member, ...rest });
   const service = applyMemberService(o, o.members.find(({ name }) => name === member) ?? { name: member });
   return [{ kind: 'CreateClaim', member, claim }, ...service];
 }
 
-/** The step that creates a PVC to restore to while old members serve. Without the UID label of the cluster, it belongs to no member. */
+/**
+ * The step that creates a PVC to restore to while old members serve. Without the UID label of the cluster, it belongs
+ * to no member.
+ */
 export function createDetachedClaimStep(o: Observed, { member, version }: NewMemberClaim): Step {
   const claim = claimToRestore(o, { member, version });
   const { [labels.clusterUID]: _, ...others } = claim.metadata?.labels ?? {};
@@ -140,8 +147,8 @@ export function createDetachedClaimStep(o: Observed, { member, version }: NewMem
 }
 
 /**
- * The PVC for a restored member. No other member has to find this one yet, so it uses TLS from its first start. With users in its data, the operator has
- * no access without that.
+ * The PVC for a restored member. No other member has to find this one yet, so it uses TLS from its first start. With
+ * users in its data, the operator has no access without that.
  */
 function claimToRestore(o: Observed, { member, version, size, notes: more }: NewMemberClaim): Claim {
   const { spec } = o.cluster;
@@ -179,7 +186,10 @@ export const deleteMemberSteps = (m: ObservedMember): Step[] => [
   ...deleteClaim(m),
 ];
 
-/** Names that no member and no object of an earlier cluster has. If the operator restarts during a step, it continues with the same names. */
+/**
+ * Names that no member and no object of an earlier cluster has. If the operator restarts during a step, it continues
+ * with the same names.
+ */
 export function unusedMemberNames(o: Observed, count: number): readonly string[] {
   const { kind, target } = o.cluster.status?.step ?? {};
   const planned = kind === 'CreateClaim' ? (target ?? '').split(',') : [];

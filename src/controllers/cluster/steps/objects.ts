@@ -57,8 +57,8 @@ export const serviceSteps: StepDefinitions<ServiceStep> = {
 };
 
 /**
- * The step that creates or updates the Service of a member. No step if the Service is as desired. A deleted Service gets its old address back, because
- * DNS can still return that address.
+ * The step that creates or updates the Service of a member. No step if the Service is as desired. A deleted Service
+ * gets its old address back, because DNS can still return that address.
  */
 export function applyMemberService(o: Observed, m: MemberService): ServiceStep[] {
   const { service: live, formerClusterIP } = m;
@@ -77,7 +77,10 @@ type MemberService = Pick<ObservedMember, 'name' | 'service' | 'formerClusterIP'
 export const deleteService = ({ name, service }: ObservedMember): ServiceStep[] =>
   service === undefined ? [] : [{ kind: 'DeleteService', member: name, uid: service.uid }];
 
-/** Counts a disruption in the PodDisruptionBudget before the operator deletes a working Pod. From then on, the budget allows no eviction of another Pod. */
+/**
+ * Counts a disruption in the PodDisruptionBudget before the operator deletes a working Pod. From then on, the budget
+ * allows no eviction of another Pod.
+ */
 interface CountDisruption {
   readonly kind: 'CountDisruption';
   readonly member: string;
@@ -116,8 +119,8 @@ export const budgetSteps: StepDefinitions<BudgetStep> = {
 };
 
 /**
- * The patch that counts a member's Pod as disrupted in the PodDisruptionBudget's status, as the API server does for an eviction. Kubernetes
- * forgets the Pod when it is deleted, or after two minutes.
+ * The patch that counts a member's Pod as disrupted in the PodDisruptionBudget's status, as the API server does for an
+ * eviction. Kubernetes forgets the Pod when it is deleted, or after two minutes.
  */
 const disruptionStatusPatch = (o: Observed, { member, resourceVersion, healthy, at: time }: CountDisruption) => ({
   apiVersion: disruptionBudgetKind.apiVersion,

@@ -49,7 +49,10 @@ export const imagePodSteps: StepDefinitions<ImagePodStep> = {
   },
 };
 
-/** Creates the first form of a Pod that policies accept. A LimitRange with a minimum refuses one that requests nothing, for example. */
+/**
+ * Creates the first form of a Pod that policies accept. A LimitRange with a minimum refuses one that requests nothing,
+ * for example.
+ */
 function createFirstAccepted(
   create: (pod: Pod) => Promise<Pod>,
   first: Pod,
@@ -89,7 +92,10 @@ export const restorePodSteps: StepDefinitions<RestorePodStep> = {
   },
 };
 
-/** The step that deletes the member's restore Pod. None where there is no such Pod, or where it is being deleted already. */
+/**
+ * The step that deletes the member's restore Pod. None where there is no such Pod, or where it is being deleted
+ * already.
+ */
 export const deleteRestorePod = ({ name, restorePod }: ObservedMember): RestorePodStep[] =>
   restorePod === undefined || restorePod.deleting
     ? []

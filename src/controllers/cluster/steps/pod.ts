@@ -43,7 +43,10 @@ export type PodStep =
   | { readonly kind: 'DryRunEviction'; readonly member: string; readonly uid: string }
   /** Adopts a Pod of an earlier cluster with the same name. */
   | { readonly kind: 'AdoptPod'; readonly member: string; readonly uid: string; readonly metadata: ObjectMeta }
-  /** The Pod of a member that a person gave up. No Service selects the Pod any more, and the operator does not wait for its end. */
+  /**
+   * The Pod of a member that a person gave up. No Service selects the Pod any more, and the operator does not wait for
+   * its end.
+   */
   | { readonly kind: 'ReleasePod'; readonly member: string; readonly uid: string }
   /** The kubelet ends the container and starts another one with this image, in the same Pod. */
   | ChangeImage
@@ -121,8 +124,8 @@ export const podSteps: StepDefinitions<PodStep> = {
 const countingRefusal = /exceeded quota|admission webhook "[^"]*" denied the request/;
 
 /**
- * Ignores an error of the dry run of a member's next Pod if the old Pod can explain it: that still has the name, and counts against limits.
- * The canary member then tries the new Pod. Rethrows any other error.
+ * Ignores an error of the dry run of a member's next Pod if the old Pod can explain it: that still has the name, and
+ * counts against limits. The canary member then tries the new Pod. Rethrows any other error.
  */
 function ignoreConflictWithOldPod(error: unknown): void {
   if (error instanceof KubeError && (error.code === 'AlreadyExists' || countingRefusal.test(error.message))) return;
@@ -133,7 +136,10 @@ function ignoreConflictWithOldPod(error: unknown): void {
 export const deletePod = ({ name, pod }: ObservedMember): PodStep[] =>
   pod === undefined || pod.deleting ? [] : [{ kind: 'DeletePod', member: name, uid: pod.uid }];
 
-/** The step that evicts the Pod, for a member that works: others evict Pods too, and only the API server counts all evictions. */
+/**
+ * The step that evicts the Pod, for a member that works: others evict Pods too, and only the API server counts all
+ * evictions.
+ */
 export const evictPod: typeof deletePod = ({ name, pod }) =>
   pod === undefined || pod.deleting ? [] : [{ kind: 'EvictPod', member: name, uid: pod.uid }];
 
@@ -141,7 +147,10 @@ export const evictPod: typeof deletePod = ({ name, pod }) =>
 export const setRole = ({ name, pod }: ObservedMember, role: Role): PodStep[] =>
   pod === undefined || pod.deleting || pod.role === role ? [] : [{ kind: 'SetRole', member: name, uid: pod.uid, role }];
 
-/** The step that annotates a member's Pod with the time, so that the kubelet reads its ticket (startup ConfigMap) at once. */
+/**
+ * The step that annotates a member's Pod with the time, so that the kubelet reads its ticket (startup ConfigMap) at
+ * once.
+ */
 export const touchPod = (o: Observed, m: ObservedMember): PodStep[] =>
   m.pod === undefined ? [] : [{ kind: 'TouchPod', member: m.name, uid: m.pod.uid, at: String(o.now) }];
 
@@ -163,7 +172,10 @@ const readinessGatePatch = (o: Observed, step: SetInQuorum) => ({
   },
 });
 
-/** The server-side apply that changes the etcd image of a member's Pod in place. Containers are a list, and a merge patch would need the whole list. */
+/**
+ * The server-side apply that changes the etcd image of a member's Pod in place. Containers are a list, and a merge
+ * patch would need the whole list.
+ */
 const imagePatch = (o: Observed, { member, uid, image, imageHash, former }: ChangeImage) => ({
   apiVersion: 'v1',
   kind: 'Pod',

@@ -1,4 +1,5 @@
-// Steps that change the CPU and memory of a running Pod. The subresource `resize` ignores metadata, so the notes are writes of their own.
+// Steps that change the CPU and memory of a running Pod. The subresource `resize` ignores metadata, so the notes are
+// writes of their own.
 import { annotations } from '../../../crd/labels.ts';
 import { isKubeRejection, KubeError } from '../../../errors.ts';
 import type { Kube } from '../../../kube/kube.ts';
@@ -68,8 +69,8 @@ function applyResize(kube: Kube, o: Observed, { member, uid, resources }: Resize
 }
 
 /**
- * Records a refused resize on the Pod instead of failing, so that the next operator process knows it too. NotFound: the API server has no such
- * subresource. If the Pod is what is missing, the note fails too.
+ * Records a refused resize on the Pod instead of failing, so that the next operator process knows it too. NotFound: the
+ * API server has no such subresource. If the Pod is what is missing, the note fails too.
  */
 function recordResizeRefusal(kube: Kube, o: Observed, step: MemberPodRef, error: unknown): Promise<unknown> {
   if (!(error instanceof KubeError) || !(isKubeRejection(error) || error.code === 'NotFound')) throw error;
@@ -78,7 +79,10 @@ function recordResizeRefusal(kube: Kube, o: Observed, step: MemberPodRef, error:
   return annotatePod(kube, o, step, { [annotations.resizeRefusal]: JSON.stringify(refusal) });
 }
 
-/** Matches the start of an API error that names the Pod. The status names the member already, and without it the cause has more room. */
+/**
+ * Matches the start of an API error that names the Pod. The status names the member already, and without it the cause
+ * has more room.
+ */
 const podErrorPrefix = /^apply Pod \S+: (\S+ "[^"]+" is (forbidden|invalid): )?/;
 
 const annotatePod = (

@@ -1,4 +1,5 @@
-// All steps: one external write each. A new step is a new entry in the file of its subject; a new subject has two lines here.
+// All steps: one external write each. A new step is a new entry in the file of its subject; a new subject has two lines
+// here.
 import type { Observed } from '../observed/observed.ts';
 import { authSteps, type AuthStep } from './auth/auth.ts';
 import { checkSteps, type CheckStep } from './check.ts';

@@ -36,7 +36,8 @@ export type TicketStep =
 /** How to execute and describe each step on the ticket ConfigMap of a member. */
 export const ticketSteps: StepDefinitions<TicketStep> = {
   WriteTicket: {
-    // A patch: an apply would keep what the ticket was created with, such as a variable that only an earlier version reads.
+    // A patch: an apply would keep what the ticket was created with, such as a variable that only an earlier version
+    // reads.
     execute({ kube }, o, { member, ticket, uid }) {
       if (uid === undefined) return kube.create(configMapKind, ticket);
       const before = o.members.find(({ name }) => name === member)?.ticket?.data ?? {};
@@ -62,7 +63,9 @@ export const ticketSteps: StepDefinitions<TicketStep> = {
 /** The etcd settings in a ticket, as environment variables. */
 type TicketOptions = NonNullable<Ticket['options']>;
 
-/** The etcd settings for the member's ticket: those whose names differ between versions, for the version of this member. */
+/**
+ * The etcd settings for the member's ticket: those whose names differ between versions, for the version of this member.
+ */
 export function ticketOptions(o: Observed, { name, latch }: ObservedMember): TicketOptions {
   const leadsTo37 = upgradePath(o)?.path.some((version) => minorOf(version) === '3.7') ?? false;
   const variables = leadsTo37 ? variablesBefore37 : versionVariables;
@@ -77,7 +80,10 @@ export function ticketOptions(o: Observed, { name, latch }: ObservedMember): Tic
 export const snapshotCountOf = ({ cluster }: Observed, { ticket }: ObservedMember): number =>
   cluster.spec.etcd.snapshotCount ?? Number(ticket?.data['ETCD_SNAPSHOT_COUNT'] ?? 10_000);
 
-/** The step that creates or replaces the member's ticket. The ticket notes the storage medium: without Pod and PVC, nothing else shows where the data is. */
+/**
+ * The step that creates or replaces the member's ticket. The ticket notes the storage medium: without Pod and PVC,
+ * nothing else shows where the data is.
+ */
 export function writeTicket(m: ObservedMember, ticket: ConfigMap): TicketStep {
   const medium = observedMediumOf(m);
   const notes = { ...ticket.metadata?.annotations, ...(medium === undefined ? {} : { [annotations.medium]: medium }) };
@@ -111,7 +117,10 @@ export const disableBootCheck = (o: Observed, m: ObservedMember): TicketStep[] =
     ? [writeTicket(m, voidedTicketOf(o, m, withoutInitialCorruptCheck(ticketOptions(o, m))))]
     : [];
 
-/** The step that updates the ticket to the settings of the spec, before a container starts. None if the ticket is already right. */
+/**
+ * The step that updates the ticket to the settings of the spec, before a container starts. None if the ticket is
+ * already right.
+ */
 export function renewTicket(o: Observed, m: ObservedMember): TicketStep[] {
   if (m.ticket === undefined) return [];
   const own = { cluster: clusterName(o), member: m.name };
@@ -127,8 +136,9 @@ const voidedTicketOf = (o: Observed, m: ObservedMember, options: TicketOptions):
   desiredVoidedTicket({ cluster: clusterName(o), member: m.name, options });
 
 /**
- * The etcd settings in the ticket (startup ConfigMap) for the member's next start. While a Pod exists, they can lose the corruption check at
- * boot, but not get it back: its absence says that etcd has not checked the data. `isPlanned`: a start follows now.
+ * The etcd settings in the ticket (startup ConfigMap) for the member's next start. While a Pod exists, they can lose
+ * the corruption check at boot, but not get it back: its absence says that etcd has not checked the data. `isPlanned`:
+ * a start follows now.
  */
 function optionsAtStart(o: Observed, m: ObservedMember, isPlanned = false): TicketOptions {
   const options = ticketOptions(o, m);

@@ -18,7 +18,10 @@ export const hasSnapshotFinalizer = ({ metadata }: EtcdSnapshot): boolean =>
 /** Whether the EtcdSnapshot has succeeded. A failed one is not complete. */
 export const isSnapshotComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
 
-/** Where an EtcdSnapshot's data is in the backup store. Undefined if nothing is stored, or if an edit begins a failed snapshot again. */
+/**
+ * Where an EtcdSnapshot's data is in the backup store. Undefined if nothing is stored, or if an edit begins a failed
+ * snapshot again.
+ */
 export const storedLocationOf = ({ metadata, status }: EtcdSnapshot): EtcdSnapshotStatus['location'] =>
   status?.result === 'Failed' && metadata?.deletionTimestamp === undefined ? undefined : status?.location;
 
@@ -30,13 +33,19 @@ export const possibleDataLocationOf = ({ status }: EtcdSnapshot): EtcdSnapshotSt
 export const hasUnobservedEdit = ({ metadata, status }: EtcdSnapshot): boolean =>
   metadata?.generation !== undefined && metadata.generation !== status?.observedGeneration;
 
-/** Whether only cleanup is left for an EtcdSnapshot: it is complete, or failed with this spec, or deleted without our finalizer. */
+/**
+ * Whether only cleanup is left for an EtcdSnapshot: it is complete, or failed with this spec, or deleted without our
+ * finalizer.
+ */
 export function isSnapshotFinished(snapshot: EtcdSnapshot): boolean {
   if (isSnapshotBeingDeleted(snapshot)) return !hasSnapshotFinalizer(snapshot);
   return isSnapshotComplete(snapshot) || (snapshot.status?.result === 'Failed' && !hasUnobservedEdit(snapshot));
 }
 
-/** Whether the EtcdSnapshot is being deleted with the policy Delete, so that its data in the store goes too, unless something protects it. */
+/**
+ * Whether the EtcdSnapshot is being deleted with the policy Delete, so that its data in the store goes too, unless
+ * something protects it.
+ */
 export const deletesData = (snapshot: EtcdSnapshot): boolean =>
   isSnapshotBeingDeleted(snapshot) &&
   hasSnapshotFinalizer(snapshot) &&
@@ -44,21 +53,26 @@ export const deletesData = (snapshot: EtcdSnapshot): boolean =>
   possibleDataLocationOf(snapshot) !== undefined;
 
 /**
- * Whether an agent has possibly begun to delete an EtcdSnapshot's data from the store, as the reason of the condition Complete records.
- * It is recorded because the newer EtcdSnapshot that allowed the deletion can be deleted too. The data of that one stays, or that of a still newer one.
+ * Whether an agent has possibly begun to delete an EtcdSnapshot's data from the store, as the reason of the condition
+ * Complete records. It is recorded because the newer EtcdSnapshot that allowed the deletion can be deleted too. The
+ * data of that one stays, or that of a still newer one.
  */
 export const hasDeletionBegun = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === 'DeletingSnapshot') === true;
 
-/** Whether an EtcdSnapshot with another UID has stored this one's data. That one can still exist, also in another Kubernetes cluster. */
+/**
+ * Whether an EtcdSnapshot with another UID has stored this one's data. That one can still exist, also in another
+ * Kubernetes cluster.
+ */
 export function isCloneOfOtherSnapshot(snapshot: EtcdSnapshot): boolean {
   const own = snapshotPrefixOf(possibleDataLocationOf(snapshot)?.manifest ?? '');
   return own !== undefined && !own.endsWith(`_${(snapshot.metadata?.uid ?? '').slice(0, 8)}_`);
 }
 
 /**
- * Whether a finished EtcdSnapshot must still save its cluster's agent settings in a ConfigMap, because an older operator has saved none.
- * True with `deletionPolicy: Delete`, except for the many snapshots of a schedule: its next run saves them.
+ * Whether a finished EtcdSnapshot must still save its cluster's agent settings in a ConfigMap, because an older
+ * operator has saved none. True with `deletionPolicy: Delete`, except for the many snapshots of a schedule: its next
+ * run saves them.
  */
 export const keepsSettingsWhenFinished = ({ metadata, spec }: EtcdSnapshot): boolean =>
   spec.deletionPolicy === 'Delete' && metadata?.labels?.[labels.schedule] === undefined;
@@ -69,7 +83,10 @@ export const findOrDeleteTimeoutMinutes = 15;
 /** The number of an EtcdSnapshot's next attempt, from 1. */
 export const nextAttemptNumber = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;
 
-/** When the snapshot's timeout began, in milliseconds since the epoch. An edit begins it again, until the data is stored. */
+/**
+ * When the snapshot's timeout began, in milliseconds since the epoch. An edit begins it again, until the data is
+ * stored.
+ */
 export function startedAt(snapshot: EtcdSnapshot, now: number): number {
   const { startTime }: Partial<EtcdSnapshotStatus> = snapshot.status ?? {};
   return startTime === undefined || (hasUnobservedEdit(snapshot) && storedLocationOf(snapshot) === undefined)
@@ -78,8 +95,8 @@ export function startedAt(snapshot: EtcdSnapshot, now: number): number {
 }
 
 /**
- * Whether this is the newest good snapshot of a cluster, whose data is never deleted with its object. By cluster ID: a new cluster with the same name does not
- * make the snapshots of the old one worthless.
+ * Whether this is the newest good snapshot of a cluster, whose data is never deleted with its object. By cluster ID: a
+ * new cluster with the same name does not make the snapshots of the old one worthless.
  */
 export function isNewestGoodSnapshot(snapshot: EtcdSnapshot, all: readonly EtcdSnapshot[]): boolean {
   const { clusterID, result } = snapshot.status ?? {};

@@ -1,5 +1,5 @@
-// The Pod that works for an EtcdSnapshot: the image of the operator, with a task. It has no access to the API server, and only this Pod has the
-// credentials of the store. Pure.
+// The Pod that works for an EtcdSnapshot: the image of the operator, with a task. It has no access to the API server,
+// and only this Pod has the credentials of the store. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import { agentContainer, memberCertificateFolder, type AgentTask } from '../../../agent/protocol/task.ts';
 import type { Destination } from '../../../crd/schema/destination.ts';
@@ -26,7 +26,8 @@ export interface SnapshotAgentInput {
 
 /**
  * The Pod name of one attempt of an EtcdSnapshot's agent.
- * Each attempt has its own, so the same attempt never has two Pods, and a Pod on a dead node does not block the next attempt.
+ * Each attempt has its own, so the same attempt never has two Pods, and a Pod on a dead node does not block the next
+ * attempt.
  */
 export const snapshotAgentName = ({ metadata }: EtcdSnapshot, kind: AgentTask['kind'], attempt: number): string =>
   `${metadata?.name ?? ''}-${hash([metadata?.uid, kind, attempt]).slice(0, 8)}`;
@@ -56,7 +57,10 @@ function podMetadata({ snapshot, name, content, task }: SnapshotAgentInput): Obj
   };
 }
 
-/** The names of the containers of a snapshot agent's Pod, which run one after another. Only a verification has the first two. */
+/**
+ * The names of the containers of a snapshot agent's Pod, which run one after another. Only a verification has the first
+ * two.
+ */
 export const snapshotAgentSteps = ['fetch', 'restore', agentContainer] as const;
 
 /** Builds the Pod spec of the agent that takes, finds or deletes a snapshot in the backup store. */

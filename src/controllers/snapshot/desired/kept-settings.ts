@@ -1,5 +1,6 @@
-// Snapshots outlive their cluster, and their deletion needs its settings. So a ConfigMap keeps these, and users can correct them there. Pure.
-// Not on the EtcdSnapshot: its author would then choose the variables and the security context of a Pod.
+// Snapshots outlive their cluster, and their deletion needs its settings. So a ConfigMap keeps these, and users can
+// correct them there. Pure. Not on the EtcdSnapshot: its author would then choose the variables and the security
+// context of a Pod.
 import { restrictionKey, restrictionText, agentSettingsRefOf } from '../../../crd/helpers/agent-settings.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { labels, snapshotAppName } from '../../../crd/labels.ts';
@@ -10,7 +11,10 @@ import { parseAgentSpec, pickAgentSpec, type AgentSpec } from '../../agent-pod/s
 /** The ConfigMap key with the agents' Pod settings, which are kept for the time after the cluster's deletion. */
 export const keptSettingsKey = 'spec.json';
 
-/** The ConfigMap that keeps the agents' settings. Without an owner, and without a label by which another tool would delete it. */
+/**
+ * The ConfigMap that keeps the agents' settings. Without an owner, and without a label by which another tool would
+ * delete it.
+ */
 export function keptSettingsConfigMap(snapshot: EtcdSnapshot, spec: AgentSpec): ConfigMap {
   const { labels: given = {}, annotations = {} } = spec.inheritedMetadata ?? {};
   const kept = Object.entries(given).filter(([name]) => !isReservedLabelOnClaims(name));

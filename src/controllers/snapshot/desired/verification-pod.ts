@@ -1,5 +1,5 @@
-// The Pod that verifies a snapshot: an agent downloads the data, etcd's own tool restores it to a temporary volume, and etcd starts with it. Then the agent
-// compares. Pure.
+// The Pod that verifies a snapshot: an agent downloads the data, etcd's own tool restores it to a temporary volume, and
+// etcd starts with it. Then the agent compares. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import { identitiesFolder, type CompareTask, type FetchTask } from '../../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
@@ -48,7 +48,8 @@ export function verificationPodSpec(input: VerificationInput): Raw<V1PodSpec> {
       agentContainerOf({ name: 'fetch', program, spec, task: fetchTask(task, member), mounts }),
       etcdToolContainer(input, 'restore', restore),
     ],
-    // The kubelet reports the containers by name. The operator deletes the Pod when the agent has answered, because etcd would run for ever.
+    // The kubelet reports the containers by name. The operator deletes the Pod when the agent has answered, because
+    // etcd would run for ever.
     containers: [
       ...containers.map((agent) => ({ ...agent, volumeMounts: [...(agent.volumeMounts ?? []), scratchDataMount] })),
       etcdToolContainer(input, verificationContainerName, { program: 'etcd', ...verificationCommand(shared) }),
@@ -59,7 +60,10 @@ export function verificationPodSpec(input: VerificationInput): Raw<V1PodSpec> {
 /** The folder on the temporary volume in which a snapshot is verified. */
 export const verificationFolder = '/var/lib/etcd/proof';
 
-/** The agent's task that downloads a snapshot for verification. It accepts any size, and data with authentication: no client uses this temporary member. */
+/**
+ * The agent's task that downloads a snapshot for verification. It accepts any size, and data with authentication: no
+ * client uses this temporary member.
+ */
 const fetchTask = ({ destination, manifest }: CompareTask, { version }: HealthyMember): FetchTask => ({
   kind: 'Fetch',
   destination,

@@ -1,4 +1,5 @@
-// Several access paths can lead to the data, and only an agent finds out which one works. So the attempts rotate through them. Pure.
+// Several access paths can lead to the data, and only an agent finds out which one works. So the attempts rotate
+// through them. Pure.
 import { editDestinationAdvice } from '../../../crd/helpers/same-store.ts';
 import { nextAttemptNumber } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
@@ -11,7 +12,10 @@ interface AccessPathChoice<T> {
   readonly hasOtherStore: boolean;
 }
 
-/** Chooses which of several store settings the next attempt uses to reach a snapshot's data. The attempts rotate through them. */
+/**
+ * Chooses which of several store settings the next attempt uses to reach a snapshot's data. The attempts rotate through
+ * them.
+ */
 export function chooseAccessPath<T>(
   { snapshot }: ObservedSnapshot,
   first: T,
@@ -23,7 +27,10 @@ export function chooseAccessPath<T>(
   return { way: others[index - 1] ?? first, hasOtherStore };
 }
 
-/** The failure reasons of a snapshot agent that point to the backup store: it refuses, is unreachable, or lacks the snapshot. */
+/**
+ * The failure reasons of a snapshot agent that point to the backup store: it refuses, is unreachable, or lacks the
+ * snapshot.
+ */
 const storeFailureReasons: ReadonlySet<string> = new Set(['StoreRefused', 'StoreUnreachable', 'SnapshotNotFound']);
 
 /**

@@ -46,7 +46,10 @@ export function planAttempt(o: ObservedSnapshot, work: AgentJob): SnapshotPlan {
   return done ?? planWithoutResult(o, work, agent);
 }
 
-/** Plans for a snapshot agent without a usable result: replaces it if outdated, records its failure, or reports its progress. */
+/**
+ * Plans for a snapshot agent without a usable result: replaces it if outdated, records its failure, or reports its
+ * progress.
+ */
 function planWithoutResult(o: ObservedSnapshot, work: AgentJob, agent: ObservedAgent): SnapshotPlan {
   // A lost Pod has failed. Otherwise its end would hold up the next attempt.
   if (isOutdated(o, work, agent) && !isOnLostNode(o, agent))
@@ -57,8 +60,8 @@ function planWithoutResult(o: ObservedSnapshot, work: AgentJob, agent: ObservedA
 }
 
 /**
- * Gives a failure its attempt number and time. Pods in a row that do not start are one attempt. Otherwise the first failure of the store would already have the
- * longest back-off.
+ * Gives a failure its attempt number and time. Pods in a row that do not start are one attempt. Otherwise the first
+ * failure of the store would already have the longest back-off.
  */
 function withAttemptNumber(
   { snapshot, now }: ObservedSnapshot,
@@ -69,7 +72,10 @@ function withAttemptNumber(
   return { attempt: isSame ? last.attempt : nextAttemptNumber(snapshot), ...failure, time: rfc3339(now) };
 }
 
-/** Whether a snapshot agent's Pod must be replaced: it has another task, or cannot start with outdated settings. New settings stop no running agent. */
+/**
+ * Whether a snapshot agent's Pod must be replaced: it has another task, or cannot start with outdated settings. New
+ * settings stop no running agent.
+ */
 function isOutdated({ now }: ObservedSnapshot, work: AgentJob, { name, content, wait }: ObservedAgent): boolean {
   if (content !== work.content) return true;
   if (wait === undefined) return false;
@@ -78,7 +84,10 @@ function isOutdated({ now }: ObservedSnapshot, work: AgentJob, { name, content, 
     .steps.some((step) => step.kind === 'CreateAgent' && shouldReplaceWaitingPod(wait, step.pod, now));
 }
 
-/** Plans the agent Pod that finds or deletes a snapshot's data, which needs no etcd. Without the EtcdCluster, it uses the settings saved in a ConfigMap. */
+/**
+ * Plans the agent Pod that finds or deletes a snapshot's data, which needs no etcd. Without the EtcdCluster, it uses
+ * the settings saved in a ConfigMap.
+ */
 export function planStoreAgent(
   o: ObservedSnapshot,
   work: AgentJob,
@@ -127,7 +136,10 @@ const workingRequeueMs = 2_000;
 /** Time between two reconciles of a snapshot that waits for something other than an agent. */
 export const waitingRequeueMs = 5_000;
 
-/** Whether the Pod still exists long after its grace period, in which the kubelet ends it. Then it is on a node that does not answer. */
+/**
+ * Whether the Pod still exists long after its grace period, in which the kubelet ends it. Then it is on a node that
+ * does not answer.
+ */
 const isOnLostNode = ({ now }: ObservedSnapshot, { endsAt }: ObservedAgent): boolean =>
   endsAt !== undefined && now >= endsAt + lostAfterMs;
 /** How long after its grace period an agent's Pod counts as being on a lost node. */
@@ -152,7 +164,10 @@ function failureOf(
   return isStartOverdue(wait, o.now) ? { reason: 'AgentNotStarted', message: notStartedMessage(o, agent) } : undefined;
 }
 
-/** The failure of a Pod that is past its time limit. The agent ends each call to a store by itself, but cannot if its node is dead or a volume hangs. */
+/**
+ * The failure of a Pod that is past its time limit. The agent ends each call to a store by itself, but cannot if its
+ * node is dead or a volume hangs.
+ */
 function timeoutFailure(
   { now }: ObservedSnapshot,
   { limitMinutes = Infinity }: AgentJob,
@@ -200,8 +215,9 @@ export function planAfterRefusedPod(o: ObservedSnapshot, text: string): Snapshot
 }
 
 /**
- * The plan during the back-off after a failure, or undefined once that is over. An edit ends it, and so does the deletion of the EtcdSnapshot. An edit begins
- * the time again: an older failure no longer counts, also if another step came between the edit and the next attempt.
+ * The plan during the back-off after a failure, or undefined once that is over. An edit ends it, and so does the
+ * deletion of the EtcdSnapshot. An edit begins the time again: an older failure no longer counts, also if another step
+ * came between the edit and the next attempt.
  */
 function planBackOff(o: ObservedSnapshot, steps: readonly SnapshotPlanStep[]): SnapshotPlan | undefined {
   const failure = o.snapshot.status?.lastFailure;
@@ -217,8 +233,8 @@ const firstBackOffMs = 10_000;
 const maxBackOffMs = 600_000;
 
 /**
- * When the next attempt is due. The back-off doubles, but not for a Pod that does not start: that costs neither the store nor a member anything, and nothing
- * tells of a corrected policy or quota.
+ * When the next attempt is due. The back-off doubles, but not for a Pod that does not start: that costs neither the
+ * store nor a member anything, and nothing tells of a corrected policy or quota.
  */
 function nextAttemptAt(o: ObservedSnapshot, { attempt: number, reason, time }: AttemptFailure): number {
   const doublings = reason === 'AgentNotStarted' || hasOtherSettings(o) ? 0 : number - 1;
@@ -226,7 +242,9 @@ function nextAttemptAt(o: ObservedSnapshot, { attempt: number, reason, time }: A
   return parseTimeMs(time) + exponentialDelayMs({ firstMs: firstBackOffMs, maxMs: maxBackOffMs }, doublings);
 }
 
-/** The longest time between reconciles during a back-off. No watch reports that somebody has corrected the EtcdCluster. */
+/**
+ * The longest time between reconciles during a back-off. No watch reports that somebody has corrected the EtcdCluster.
+ */
 const maxRequeueMs = 30_000;
 
 /** The snapshot plan that reports a failed attempt, and when the next one is due. */

@@ -4,7 +4,10 @@ import { isDataMissing } from '../../../crd/labels.ts';
 import { isSnapshotBeingDeleted, isSnapshotComplete } from '../assess/state.ts';
 import type { DataPresenceChange } from '../progress.ts';
 
-/** What to report after the snapshot was marked as missing its data, or unmarked. Undefined: the status agrees with the mark. */
+/**
+ * What to report after the snapshot was marked as missing its data, or unmarked. Undefined: the status agrees with the
+ * mark.
+ */
 export function dataPresenceChangeOf(snapshot: EtcdSnapshot): DataPresenceChange | undefined {
   const isReported = snapshot.status?.conditions?.some(({ reason }) => reason === 'SnapshotNotFound') === true;
   if (!isSnapshotComplete(snapshot) || isSnapshotBeingDeleted(snapshot) || isReported === isDataMissing(snapshot))

@@ -12,7 +12,10 @@ import { chooseAccessPath, withDestinationEditAdvice } from './access-paths.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { deletedAt, hasDeletionBegun, findOrDeleteTimeoutMinutes, possibleDataLocationOf } from '../assess/state.ts';
 
-/** Plans the next step for an EtcdSnapshot that is being deleted: delete or keep its stored data, wait, or remove its finalizer. */
+/**
+ * Plans the next step for an EtcdSnapshot that is being deleted: delete or keep its stored data, wait, or remove its
+ * finalizer.
+ */
 export function planSnapshotDeletion(o: ObservedSnapshot): SnapshotPlan {
   const { spec } = o.snapshot;
   const location = possibleDataLocationOf(o.snapshot);
@@ -67,7 +70,10 @@ const planKeepData = (o: ObservedSnapshot, why: string): SnapshotPlan =>
       )
     : planRemoveFinalizer(o, 'KeepingData', `The data stays in the store: ${why}.`);
 
-/** Whether to stop deleting incomplete data. A wrong store never had any, so the EtcdSnapshot does not wait until somebody corrects the store. */
+/**
+ * Whether to stop deleting incomplete data. A wrong store never had any, so the EtcdSnapshot does not wait until
+ * somebody corrects the store.
+ */
 const shouldGiveUp = ({ now, snapshot }: ObservedSnapshot, { progress }: SnapshotPlan): boolean =>
   progress?.kind === 'stalled' ||
   (progress?.reason !== 'DeletingSnapshot' && now - deletedAt(snapshot) >= giveUpAfterMs);
@@ -75,7 +81,10 @@ const shouldGiveUp = ({ now, snapshot }: ObservedSnapshot, { progress }: Snapsho
 /** How long the deletion of incomplete data is retried, for a store that is briefly down. */
 const giveUpAfterMs = 60_000;
 
-/** Why the data stays, for the status. Danger avoided: the last backup is lost with the namespace, with the operator, or by a mistake. */
+/**
+ * Why the data stays, for the status. Danger avoided: the last backup is lost with the namespace, with the operator, or
+ * by a mistake.
+ */
 const keepDataMessages: Readonly<Record<KeepDataReason, string>> = {
   Namespace: 'the whole namespace is being deleted',
   Kind: 'the CRD of snapshots is being deleted',
@@ -86,7 +95,8 @@ const keepDataMessages: Readonly<Record<KeepDataReason, string>> = {
 
 /**
  * Other destinations and ServiceAccounts by which a snapshot's data can be deleted.
- * They use the current ServiceAccount: the author of an EtcdSnapshot must not get an earlier one for a destination of their choice.
+ * They use the current ServiceAccount: the author of an EtcdSnapshot must not get an earlier one for a destination of
+ * their choice.
  */
 function alternativeLocations(o: ObservedSnapshot, stored: StoredSnapshot['location']): StoredSnapshot['location'][] {
   const { snapshot, cluster } = o;
@@ -98,11 +108,17 @@ function alternativeLocations(o: ObservedSnapshot, stored: StoredSnapshot['locat
   return isServiceAccountReplaced(earlier, agent?.serviceAccountName) ? [{ destination: known, manifest }] : [];
 }
 
-/** The snapshot's edited destination for the same bucket. Undefined without such an edit, or if a restriction forbids it. */
+/**
+ * The snapshot's edited destination for the same bucket. Undefined without such an edit, or if a restriction forbids
+ * it.
+ */
 const allowedEdit = (o: ObservedSnapshot, known: Destination): Destination | undefined =>
   violationOfEdit(o) === undefined ? editedDestination(known, o.snapshot) : undefined;
 
-/** Whether the agent's ServiceAccount is now another one than was recorded for a snapshot. False if either name is unset. */
+/**
+ * Whether the agent's ServiceAccount is now another one than was recorded for a snapshot. False if either name is
+ * unset.
+ */
 const isServiceAccountReplaced = (earlier: string | undefined, today = earlier): boolean =>
   earlier !== undefined && earlier !== today;
 

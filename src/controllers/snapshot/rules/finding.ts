@@ -35,8 +35,8 @@ export function planFindData(o: ObservedSnapshot): SnapshotPlan {
 }
 
 /**
- * The paths in the backup store that a search for a snapshot's data reads, to check against the destination restrictions.
- * Anybody who creates an EtcdSnapshot can write the annotation that they come from.
+ * The paths in the backup store that a search for a snapshot's data reads, to check against the destination
+ * restrictions. Anybody who creates an EtcdSnapshot can write the annotation that they come from.
  */
 const pathsOf = ({ destination, cluster, manifest }: FindTask): readonly string[] =>
   [clusterPrefix(destination, cluster), manifest].filter((path) => path !== undefined);
@@ -47,7 +47,10 @@ function restrictedPlan({ agents }: ObservedSnapshot, cause = ''): SnapshotPlan 
   return { ...waitingPlan('DestinationRestricted', message), steps: deleteAgentSteps(agents) };
 }
 
-/** Plans the next attempt to find a snapshot's data in the store. Fails the snapshot if another attempt would find the same. */
+/**
+ * Plans the next attempt to find a snapshot's data in the store. Fails the snapshot if another attempt would find the
+ * same.
+ */
 function planSearch(o: ObservedSnapshot, first: FindTask, others: readonly FindTask[]): SnapshotPlan {
   const { way: task, hasOtherStore } = chooseAccessPath(o, first, others);
   const decided = planAttempt(o, { ...findJobOf(o, task), hasOtherStore });
@@ -63,7 +66,10 @@ const cameBackMessage = 'This EtcdSnapshot came back without its status.';
 /** The message for an EtcdSnapshot that was restored without its status, and has no destination to search. */
 const noStoreMessage = `${cameBackMessage} Set \`destination\` to the store that has its data.`;
 
-/** Advice by reason, for the failures that end the search for a restored EtcdSnapshot's data, because another attempt would find the same. */
+/**
+ * Advice by reason, for the failures that end the search for a restored EtcdSnapshot's data, because another attempt
+ * would find the same.
+ */
 const finalFailureAdvice: Readonly<Partial<Record<Reason, string>>> = {
   SnapshotNotFound:
     'If the data is in another store, set `destination`. Any change of the spec makes the operator look again.',
@@ -73,7 +79,8 @@ const finalFailureAdvice: Readonly<Partial<Record<Reason, string>>> = {
 
 /**
  * The backup destination to search first for the data of an EtcdSnapshot that was restored without its status.
- * The origin annotation says where the data went, so it goes before the spec, unless that was edited since the restore. The cluster's destination is last.
+ * The origin annotation says where the data went, so it goes before the spec, unless that was edited since the restore.
+ * The cluster's destination is last.
  */
 function destinationOf(
   { snapshot, cluster }: ObservedSnapshot,
@@ -86,8 +93,8 @@ function destinationOf(
 }
 
 /**
- * Further destinations to search for a restored EtcdSnapshot's data: the same store with newer settings, as the Secrets in its annotation are possibly gone.
- * None if a person has set another destination.
+ * Further destinations to search for a restored EtcdSnapshot's data: the same store with newer settings, as the Secrets
+ * in its annotation are possibly gone. None if a person has set another destination.
  */
 function alternativeDestinations(
   { snapshot, cluster }: ObservedSnapshot,
@@ -112,7 +119,10 @@ function taskOf({ snapshot }: ObservedSnapshot, destination: Destination, origin
   });
 }
 
-/** The manifest's name under this destination's prefix: a copy of the store can have another. Namespace, cluster and file follow it. */
+/**
+ * The manifest's name under this destination's prefix: a copy of the store can have another. Namespace, cluster and
+ * file follow it.
+ */
 const withDestinationPrefix = ({ prefix }: Destination, manifest: string): string =>
   [...(prefix === undefined ? [] : [prefix]), ...manifest.split('/').slice(-3)].join('/');
 

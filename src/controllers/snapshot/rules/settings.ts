@@ -1,4 +1,5 @@
-// Keeps the settings of the agents for the time after their cluster, until its last EtcdSnapshot is deleted. And notices their correction. Pure.
+// Keeps the settings of the agents for the time after their cluster, until its last EtcdSnapshot is deleted. And
+// notices their correction. Pure.
 import { restrictionKey, restrictionText } from '../../../crd/helpers/agent-settings.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import { hash } from '../../../values/hash.ts';
@@ -18,7 +19,10 @@ export function withKeptSettings(o: ObservedSnapshot, plan: SnapshotPlan): Snaps
     : { ...plan, steps: [...keepSettingsSteps(o), ...plan.steps, ...forgetSettingsSteps(o, plan)] };
 }
 
-/** The step that saves the cluster's agent settings and destination restriction in their ConfigMap, if they have changed. */
+/**
+ * The step that saves the cluster's agent settings and destination restriction in their ConfigMap, if they have
+ * changed.
+ */
 function keepSettingsSteps({ snapshot, cluster, keptSettings: live }: ObservedSnapshot): readonly SnapshotPlanStep[] {
   if (cluster === undefined) return [];
   const wanted = pickAgentSpec(cluster.spec);
@@ -48,7 +52,10 @@ function forgetSettingsSteps(
   return ends && cluster === undefined && uid !== undefined ? [{ kind: 'ForgetSettings', uid }] : [];
 }
 
-/** A hash of the current agent settings, the cluster's backup destination, and the resources that a verification gives to etcd. */
+/**
+ * A hash of the current agent settings, the cluster's backup destination, and the resources that a verification gives
+ * to etcd.
+ */
 const settingsHash = ({ cluster, keptSettings: live }: ObservedSnapshot): string =>
   hash([
     pickAgentSpec(cluster?.spec ?? parseKeptSettings(live) ?? {}),
@@ -61,8 +68,8 @@ const notedHash = ({ snapshot }: ObservedSnapshot): string | undefined =>
   snapshot.metadata?.annotations?.[annotations.settingsHash];
 
 /**
- * Adds the step that records the settings' hash on the EtcdSnapshot, since the Pod does not outlive its attempt. Not for the first attempt: the back-off after
- * it is short.
+ * Adds the step that records the settings' hash on the EtcdSnapshot, since the Pod does not outlive its attempt. Not
+ * for the first attempt: the back-off after it is short.
  */
 export function withNotedSettings(o: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
   const isRetry = o.snapshot.status?.lastFailure !== undefined && plan.steps.some(({ kind }) => kind === 'CreateAgent');
@@ -70,5 +77,8 @@ export function withNotedSettings(o: ObservedSnapshot, plan: SnapshotPlan): Snap
   return { ...plan, steps: [...plan.steps, { kind: 'NoteSettings', hash: settingsHash(o) }] };
 }
 
-/** Whether the agent settings have changed since a snapshot's last attempt. An edit of them does not change the EtcdSnapshot itself. */
+/**
+ * Whether the agent settings have changed since a snapshot's last attempt. An edit of them does not change the
+ * EtcdSnapshot itself.
+ */
 export const hasOtherSettings = (o: ObservedSnapshot): boolean => ![undefined, settingsHash(o)].includes(notedHash(o));

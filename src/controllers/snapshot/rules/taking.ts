@@ -81,8 +81,8 @@ function planUploadOrVerification(o: ObservedSnapshot): SnapshotPlan {
 }
 
 /**
- * Waits for a missing cluster. At first without `Stalled`, which would end the wait of a GitOps tool: the cluster can be created just after its snapshot.
- * Deletes failed agents, whose Pods would delay the deletion of the store's PVC.
+ * Waits for a missing cluster. At first without `Stalled`, which would end the wait of a GitOps tool: the cluster can
+ * be created just after its snapshot. Deletes failed agents, whose Pods would delay the deletion of the store's PVC.
  */
 export function planWithoutCluster({ snapshot: { metadata, spec }, agents, now }: ObservedSnapshot): SnapshotPlan {
   const reason = 'ClusterNotFound';
@@ -96,7 +96,10 @@ export function planWithoutCluster({ snapshot: { metadata, spec }, agents, now }
   return isJustCreated(metadata?.creationTimestamp, now) ? { ...plan, progress } : plan;
 }
 
-/** Whether an EtcdSnapshot's stored data is of another cluster than `spec.clusterName`, because that field was edited after the upload. */
+/**
+ * Whether an EtcdSnapshot's stored data is of another cluster than `spec.clusterName`, because that field was edited
+ * after the upload.
+ */
 const isOfOtherCluster = (
   { metadata, spec }: EtcdSnapshot,
   { destination, manifest }: StoredSnapshot['location'],
@@ -136,7 +139,10 @@ function planUpload(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   return planAttempt(o, work);
 }
 
-/** Whether a snapshot's destination has changed since its last attempt. It can be the cluster's, whose edit does not change the EtcdSnapshot itself. */
+/**
+ * Whether a snapshot's destination has changed since its last attempt. It can be the cluster's, whose edit does not
+ * change the EtcdSnapshot itself.
+ */
 function hasDestinationChanged({ snapshot: { status } }: ObservedSnapshot, { how }: SnapshotRequest): boolean {
   const last = status?.incompleteLocation?.destination;
   return last !== undefined && !deepEqual(last, how.destination);
@@ -193,7 +199,10 @@ function planCreateAgent(o: ObservedSnapshot, asked: SnapshotRequest, work: Agen
 /** Extra lifetime of the agent's certificate: a node that grows on demand needs some minutes. */
 const podStartAllowanceMs = 300_000;
 
-/** The agent's task. Undefined if the cluster was never created. `agent`: the name of its Pod, and of the Secret with its certificate. */
+/**
+ * The agent's task. Undefined if the cluster was never created. `agent`: the name of its Pod, and of the Secret with
+ * its certificate.
+ */
 function taskOf(
   o: ObservedSnapshot,
   { cluster, how }: SnapshotRequest,

@@ -13,7 +13,10 @@ import { startVault } from './vault.ts';
 /** The name of a TLS file that an application possibly reads only at its start: the CA or the client certificate. */
 export type TLSFile = 'ca.crt' | 'tls.crt';
 
-/** Describes a real etcd client, such as Vault or Patroni, that tests run during maintenance: how to start it, and which disruptions to expect. */
+/**
+ * Describes a real etcd client, such as Vault or Patroni, that tests run during maintenance: how to start it, and which
+ * disruptions to expect.
+ */
 export interface RealApplication {
   readonly name: string;
   /** The heading of its guide. */
@@ -28,7 +31,9 @@ export interface RealApplication {
   start(site: Site, secret: string): Promise<LoggingApplication>;
 }
 
-/** Reads an application's EtcdUser sample from its section of docs/connect.md, and returns it with the section's title. */
+/**
+ * Reads an application's EtcdUser sample from its section of docs/connect.md, and returns it with the section's title.
+ */
 function applicationFromGuide(guide: string) {
   const user: UserSample = parse(blocksUnder(guide)[0] ?? '');
   return { name: guide, guide, user };
@@ -57,7 +62,9 @@ const etcd3: RealApplication = {
   start: startEtcd3,
 };
 
-/** All real etcd clients that tests run during cluster maintenance: kube-apiserver, Patroni, Vault, Traefik and etcd3. */
+/**
+ * All real etcd clients that tests run during cluster maintenance: kube-apiserver, Patroni, Vault, Traefik and etcd3.
+ */
 export const realApplications: readonly RealApplication[] = [
   {
     ...applicationFromGuide('kube-apiserver'),

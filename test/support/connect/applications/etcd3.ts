@@ -7,7 +7,10 @@ import type { Site } from '../site.ts';
 import { installApplications } from './install.ts';
 import { callAPI, clientService, startProgram, untilShown, type LoggingApplication } from './program.ts';
 
-/** The source code of a small HTTP server for the etcd3 test program: PUT writes its path to a key, and GET returns what the watch has delivered. */
+/**
+ * The source code of a small HTTP server for the etcd3 test program: PUT writes its path to a key, and GET returns what
+ * the watch has delivered.
+ */
 const serverSource = (key: string, port: number) => `
 import { createServer } from 'node:http';
 let shown = '';

@@ -1,4 +1,5 @@
-// Takes the applications through events, and prints the outcome for each pair. It fails only at the end, so that one run tells everything.
+// Takes the applications through events, and prints the outcome for each pair. It fails only at the end, so that one
+// run tells everything.
 import { errorMessage } from '../../../../src/errors.ts';
 import { assertInvariant } from '../../e2e/failures.ts';
 import type { ScenarioRun } from '../../e2e/scenario.ts';
@@ -17,7 +18,10 @@ export interface ClusterEvent {
 /** The no-op first event of the application test matrix, which checks that each application has started. */
 const startEvent: ClusterEvent = { name: 'start', isOutage: true, run: () => Promise.resolve() };
 
-/** Runs each cluster event while real applications use etcd, and logs a table of outcomes. Fails at the end if any outcome is unacceptable. */
+/**
+ * Runs each cluster event while real applications use etcd, and logs a table of outcomes. Fails at the end if any
+ * outcome is unacceptable.
+ */
 export async function runMatrix(run: ScenarioRun, events: readonly ClusterEvent[]): Promise<void> {
   await using applications = await startApplications(run);
   const rows = [['', ...realApplications.map(({ name }) => name)]];

@@ -8,7 +8,9 @@ import type { LoggingApplication } from './program.ts';
 /** How an application fared during a cluster event (ok, disrupted or down), with its longest wait and its log. */
 export interface ApplicationOutcome {
   readonly application: string;
-  /** `disrupted`: it gave up its lock or its watch, and works again. `down`: it does not work a minute after the event. */
+  /**
+   * `disrupted`: it gave up its lock or its watch, and works again. `down`: it does not work a minute after the event.
+   */
   readonly result: 'ok' | 'disrupted' | 'down';
   /** The longest time from the start of a probe to the next success. */
   readonly longestWaitSeconds: number;
@@ -38,7 +40,9 @@ export class ApplicationMonitor implements AsyncDisposable {
     this.#probing = this.#probe();
   }
 
-  /** The outcome since the last call. An application that is down gets a restart, so that the next event tests it again. */
+  /**
+   * The outcome since the last call. An application that is down gets a restart, so that the next event tests it again.
+   */
   async assess(): Promise<ApplicationOutcome> {
     const works = await this.#recovers();
     const log = (await this.#application.log()).replace(this.#assessedLog, '');
@@ -69,7 +73,10 @@ export class ApplicationMonitor implements AsyncDisposable {
     await this.#application[Symbol.asyncDispose]();
   }
 
-  /** Waits for several successes: a probe can be under way, and an application notices a lost lock only at its next renewal. */
+  /**
+   * Waits for several successes: a probe can be under way, and an application notices a lost lock only at its next
+   * renewal.
+   */
   async #recovers(): Promise<boolean> {
     for (let round = 0; round < 4; round += 1) {
       const before = this.#successes;

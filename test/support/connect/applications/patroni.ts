@@ -8,10 +8,16 @@ import { fileOf, type Site } from '../site.ts';
 import { installApplications } from './install.ts';
 import { callAPI, putAs, startProgram, untilShown, type LoggingApplication } from './program.ts';
 
-/** The `unshare` command prefix that runs Patroni as `nobody` in new Linux namespaces: PostgreSQL refuses to run as root, and would outlive Patroni. */
+/**
+ * The `unshare` command prefix that runs Patroni as `nobody` in new Linux namespaces: PostgreSQL refuses to run as
+ * root, and would outlive Patroni.
+ */
 const unshareCommand = 'unshare --map-user=nobody --ipc --pid --kill-child --mount-proc --propagation=slave'.split(' ');
 
-/** Starts a real Patroni with one PostgreSQL against the test etcd. `checkout` is a source folder to use instead of Debian's package. */
+/**
+ * Starts a real Patroni with one PostgreSQL against the test etcd. `checkout` is a source folder to use instead of
+ * Debian's package.
+ */
 export async function startPatroni(site: Site, secret: string, checkout?: string): Promise<LoggingApplication> {
   const { patroniRoot: root } = await installApplications();
   const [api = '', database = ''] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);

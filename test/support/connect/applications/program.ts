@@ -1,4 +1,5 @@
-// Runs the real program of a guide as its Pod would: with the Secret of its EtcdUser as files, and a folder that outlasts restarts.
+// Runs the real program of a guide as its Pod would: with the Secret of its EtcdUser as files, and a folder that
+// outlasts restarts.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -27,7 +28,10 @@ interface ProgramSpec {
   readonly env: Files;
 }
 
-/** Starts a real application as a local process, with its Secret mounted as files. Returns a handle to restart it, stop it and read its log. */
+/**
+ * Starts a real application as a local process, with its Secret mounted as files. Returns a handle to restart it, stop
+ * it and read its log.
+ */
 export async function startProgram(site: Site, spec: ProgramSpec): Promise<Omit<LoggingApplication, 'use'>> {
   const address = await site.address(clientService);
   const mounted = await mountFiles(() => site.secret(spec.secret));

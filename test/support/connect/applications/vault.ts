@@ -1,4 +1,5 @@
-// One Vault server that holds the lock of high availability. As by default, it replaces its address with the member list.
+// One Vault server that holds the lock of high availability. As by default, it replaces its address with the member
+// list.
 import { randomUUID } from 'node:crypto';
 import { freePorts } from '../../environments/local-etcd.ts';
 import { applicationSampleOf } from '../page.ts';

@@ -36,7 +36,10 @@ async function readSecrets(run: ScenarioRun): Promise<Files> {
   return Object.fromEntries(await Promise.all(applicationSecrets.map(read)));
 }
 
-/** Starts the worker process that runs all real test applications in the local cluster, and keeps their Secret files up to date. */
+/**
+ * Starts the worker process that runs all real test applications in the local cluster, and keeps their Secret files up
+ * to date.
+ */
 export async function startApplications(run: ScenarioRun): Promise<RunningApplications> {
   const { local, namespace } = run;
   assertInvariant(local !== undefined, 'the applications run inside of a local cluster');

@@ -1,4 +1,5 @@
-// Runs all applications inside a local cluster, where cluster DNS answers and Services can be dialled. worker-client.ts starts it.
+// Runs all applications inside a local cluster, where cluster DNS answers and Services can be dialled. worker-client.ts
+// starts it.
 import { on } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -13,7 +14,10 @@ const [namespace = '', secretsFolder = ''] = process.argv.slice(2);
 /** The stream of IPC messages from the parent test process, which ends when that disconnects. */
 const requests = on(process, 'message', { close: ['disconnect'] });
 
-/** Gives the test applications in the worker process their Secrets from files, and Service addresses as cluster DNS names. */
+/**
+ * Gives the test applications in the worker process their Secrets from files, and Service addresses as cluster DNS
+ * names.
+ */
 const site: Site = {
   secret: async (name) => JSON.parse(await readFile(join(secretsFolder, name), 'utf8')),
   address: (service) => Promise.resolve(service.replace(':', `.${namespace}.svc.${domain}:`)),
@@ -29,7 +33,10 @@ for (const spec of realApplications) {
   monitors.push(running.use(new ApplicationMonitor(spec, application)));
 }
 
-/** Answers an IPC request of the scenario: reports each application's outcome, or restarts those that read a TLS file only at their start. */
+/**
+ * Answers an IPC request of the scenario: reports each application's outcome, or restarts those that read a TLS file
+ * only at their start.
+ */
 async function handleRequest(request: WorkerRequest): Promise<object> {
   if (request.kind === 'Assess') return Promise.all(monitors.map((monitor) => monitor.assess()));
   // One by one: starts take so much CPU that together they could disrupt the others.

@@ -1,4 +1,5 @@
-// How far the log of an old member goes, and the note that all of it is committed. test/contract has the same with real members.
+// How far the log of an old member goes, and the note that all of it is committed. test/contract has the same with real
+// members.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

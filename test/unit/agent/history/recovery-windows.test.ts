@@ -1,4 +1,5 @@
-// Whatever recorders, clocks and people have done to a store: a restore is exact or is refused, and what the status offers can be restored.
+// Whatever recorders, clocks and people have done to a store: a restore is exact or is refused, and what the status
+// offers can be restored.
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { AgentError } from '../../../../src/agent/failure.ts';
@@ -62,8 +63,8 @@ class Story {
   readonly world = new SimulatedBackup();
   recorder!: SimulatedRecorder;
   /**
-   * A clock that goes back into a time at which no recorder ran looks like one that was ahead since then. Such times are those of the
-   * recorder's clock, as docs/backups.md says.
+   * A clock that goes back into a time at which no recorder ran looks like one that was ahead since then. Such times
+   * are those of the recorder's clock, as docs/backups.md says.
    */
   readonly ambiguous: { from: number; until: number }[] = [];
   readonly #unobserved: { from: number; until: number }[] = [];
@@ -129,8 +130,8 @@ class Story {
   }
 
   /**
-   * A recorder with a wrong clock writes the first segments of a generation. The base follows when the clock is right. Not after volumes went back:
-   * that is in docs/open-findings.md.
+   * A recorder with a wrong clock writes the first segments of a generation. The base follows when the clock is right.
+   * Not after volumes went back: that is in docs/open-findings.md.
    */
   async #beginWithWrongClock({ skewMs, cause }: Of<'generation with a wrong clock'>): Promise<void> {
     const { world } = this;
@@ -235,7 +236,10 @@ function timesToTry({ states, now }: SimulatedBackup): readonly number[] {
 
 const lineageOf = ({ task: { earlierIDs, cluster } }: SimulatedBackup) => [...earlierIDs, cluster.id];
 
-/** If a wrong clock makes a cluster overlap with its successor, only a restore in place knows their order: docs/backups.md#clocks. */
+/**
+ * If a wrong clock makes a cluster overlap with its successor, only a restore in place knows their order:
+ * docs/backups.md#clocks.
+ */
 function newestTarget(world: SimulatedBackup, events: readonly Event[]) {
   const mayOverlap = events.some(({ kind }) => kind === 'generation with a wrong clock');
   return { target: 'Newest', ...(mayOverlap ? { lineage: lineageOf(world) } : {}) } as const;
@@ -311,7 +315,8 @@ test('the newest moment and each revision are exact or are refused, and a new ba
     }
     expect(await recorder.state()).not.toHaveProperty('needsBaseSince');
     const newest = await new Restorer(world).restore(newestTarget(world, events));
-    // If only the segments of a wrong clock are left of an earlier cluster, it looks like one that ran at the same time.
+    // If only the segments of a wrong clock are left of an earlier cluster, it looks like one that ran at the same
+    // time.
     const isUnclear = newest.refusal?.startsWith('SnapshotUnclear') && events.some(({ kind }) => kind === 'delete');
     expect(newest).toEqual(isUnclear ? { refusal: newest.refusal } : { writes: world.data.writes });
   });

@@ -1,4 +1,5 @@
-// The decisions of the agent that brings keys back: which keys are meant, what becomes of each, and what the status learns.
+// The decisions of the agent that brings keys back: which keys are meant, what becomes of each, and what the status
+// learns.
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { KeySelection } from '../../../../src/agent/keys/key-range.ts';

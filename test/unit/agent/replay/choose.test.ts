@@ -1,4 +1,5 @@
-// Which history and which snapshot a restore to a moment takes, and what it says if it cannot. All times are seconds after 03:00:00.
+// Which history and which snapshot a restore to a moment takes, and what it says if it cannot. All times are seconds
+// after 03:00:00.
 import { describe, expect, test } from '@jest/globals';
 import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { SegmentChain } from '../../../../src/agent/history/chain.ts';

@@ -1,4 +1,5 @@
-// What a feeder concludes from a message at the ports of its votes. The member is an HTTP server with the two paths that a feeder uses.
+// What a feeder concludes from a message at the ports of its votes. The member is an HTTP server with the two paths
+// that a feeder uses.
 import { EventEmitter, once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { expect, test } from '@jest/globals';

@@ -1,4 +1,5 @@
-// The comparison of restored data with the cluster that was saved, with a server that answers as the peer port of etcd does.
+// The comparison of restored data with the cluster that was saved, with a server that answers as the peer port of etcd
+// does.
 import { createServer, type Server } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { once } from 'node:events';

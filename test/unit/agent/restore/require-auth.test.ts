@@ -1,4 +1,5 @@
-// Data without authentication never becomes the data of a member whose cluster has tenants: real databases of each minor.
+// Data without authentication never becomes the data of a member whose cluster has tenants: real databases of each
+// minor.
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

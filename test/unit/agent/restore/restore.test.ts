@@ -1,4 +1,5 @@
-// What an agent downloads for a restore, what it refuses, and what it never touches. The store is a fake, and the volume a folder.
+// What an agent downloads for a restore, what it refuses, and what it never touches. The store is a fake, and the
+// volume a folder.
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

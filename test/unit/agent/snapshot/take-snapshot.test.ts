@@ -1,4 +1,5 @@
-// What the agent stores, and what it never leaves behind. The snapshots are of real members, and store and member are fakes.
+// What the agent stores, and what it never leaves behind. The snapshots are of real members, and store and member are
+// fakes.
 import { Readable } from 'node:stream';
 import { zstdDecompressSync } from 'node:zlib';
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';

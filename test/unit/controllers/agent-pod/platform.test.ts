@@ -1,4 +1,5 @@
-// With `pod.securityProfile: Platform`, no Pod names a user or a group. If a Pod does not start for its user, the status leads to the field.
+// With `pod.securityProfile: Platform`, no Pod names a user or a group. If a Pod does not start for its user, the
+// status leads to the field.
 import { describe, expect, test } from '@jest/globals';
 import { containersOf } from '../../../../src/controllers/cluster/desired/container.ts';
 import { desiredPod, podHashesOf } from '../../../../src/controllers/cluster/desired/pod.ts';

@@ -1,4 +1,5 @@
-// The samples control-plane and events share their certificates, because a kube-apiserver has one set of files for both.
+// The samples control-plane and events share their certificates, because a kube-apiserver has one set of files for
+// both.
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';

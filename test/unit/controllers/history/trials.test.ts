@@ -1,4 +1,5 @@
-// After a run of a schedule with `verify: Restore`, a Pod restores the last hours, and the status says what that has proven.
+// After a run of a schedule with `verify: Restore`, a Pod restores the last hours, and the status says what that has
+// proven.
 import { describe, expect, test } from '@jest/globals';
 import type { AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import { etcdSnapshotSchedules } from '../../../../src/crd/kinds.ts';

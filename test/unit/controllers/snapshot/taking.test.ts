@@ -1,4 +1,5 @@
-// Taking a snapshot, from the EtcdSnapshot to its complete status: who is asked, what is reported, and what follows after a failure.
+// Taking a snapshot, from the EtcdSnapshot to its complete status: who is asked, what is reported, and what follows
+// after a failure.
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import type { EtcdSnapshotSpec } from '../../../../src/crd/schema/etcdsnapshot.ts';

@@ -33,7 +33,10 @@ async function works(values: Record<string, string> = {}): Promise<boolean> {
   return knowsServer && (await trusted()).some((authority) => isSignedByCA(values['tls.crt'] ?? '', authority));
 }
 
-/** Steps of three minutes, in which the controller of users has its pass or not. The application has the Secret of three steps ago. */
+/**
+ * Steps of three minutes, in which the controller of users has its pass or not. The application has the Secret of three
+ * steps ago.
+ */
 async function goOn(steps: number, hasPass: (step: number) => boolean = () => true): Promise<void> {
   const seen = [await b.secretValues()];
   for (let step = 0; step < steps; step += 1) {

@@ -1,4 +1,5 @@
-// Replicas beside an older operator, which knows no shares. Each test also checks that no two are allowed to write in one namespace.
+// Replicas beside an older operator, which knows no shares. Each test also checks that no two are allowed to write in
+// one namespace.
 import { beforeEach, expect, test } from '@jest/globals';
 import { leaseKind } from '../../../../src/kube/objects.ts';
 import { replicaOwning } from '../../../../src/kube/sharding/shard-table.ts';

@@ -1,4 +1,5 @@
-// The manifest for an installation that exists. test/fixtures/move-in has the printed files, and test/contract/plugin/plugin-move-in.test.ts applies them.
+// The manifest for an installation that exists. test/fixtures/move-in has the printed files, and
+// test/contract/plugin/plugin-move-in.test.ts applies them.
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';

@@ -1,5 +1,5 @@
-// The screen of `kubectl etcdc status` at each step of a move, with the whole loop against fakes. test/fixtures/move-in/migration-progress.txt has the
-// screens, and docs/move-in.md one of them.
+// The screen of `kubectl etcdc status` at each step of a move, with the whole loop against fakes.
+// test/fixtures/move-in/migration-progress.txt has the screens, and docs/move-in.md one of them.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';

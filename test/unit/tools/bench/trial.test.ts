@@ -1,4 +1,5 @@
-// What becomes of a measured run that fails: what it did to nodes and processes is put back, and its own failure is told.
+// What becomes of a measured run that fails: what it did to nodes and processes is put back, and its own failure is
+// told.
 import { describe, expect, test } from '@jest/globals';
 import { withChecks } from '../../../../tools/bench/trial.ts';
 

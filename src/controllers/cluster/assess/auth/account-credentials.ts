@@ -1,4 +1,5 @@
-// The etcd users of an account. With a password, two users alternate, so the old password works while applications load the new one. Pure.
+// The etcd users of an account. With a password, two users alternate, so the old password works while applications load
+// the new one. Pure.
 import { usernamesOf } from '../../../../crd/helpers/accounts.ts';
 import { passwordOverlapMs, type GrantedState, type PasswordGeneration } from '../../../../crd/helpers/grants.ts';
 import type { AuthChange } from '../../../../etcd/auth.ts';
@@ -37,7 +38,10 @@ export interface CredentialContext {
 export const planCredentials = (account: KnownAccount, given: CredentialContext): CredentialPlan =>
   account.login === 'Certificate' ? planCertificateUser(account, given) : planPasswordUsers(account, given);
 
-/** Plans the user of an account with a client certificate. It gets no password: etcd needs about 60 ms for one, and 3.4 applies no write meanwhile. */
+/**
+ * Plans the user of an account with a client certificate. It gets no password: etcd needs about 60 ms for one, and 3.4
+ * applies no write meanwhile.
+ */
 function planCertificateUser(account: KnownAccount, { isOpen, last }: CredentialContext): CredentialPlan {
   const { user } = account;
   if (!isOpen && !hasAccountRole(account, user)) return { changes: [] };
@@ -58,8 +62,8 @@ const grantRoleIfMissing = (account: KnownAccount, user: string): readonly AuthC
   hasAccountRole(account, user) ? [] : [{ entry: { kind: 'UserRole', user, role: account.role }, isWanted: true }];
 
 /**
- * Plans the users of an account with a password. The role comes after the password. So a user with the role never has the random password that it starts
- * with.
+ * Plans the users of an account with a password. The role comes after the password. So a user with the role never has
+ * the random password that it starts with.
  */
 function planPasswordUsers(account: KnownAccount, context: CredentialContext): CredentialPlan {
   const { isOpen, seed, given } = context;
@@ -112,11 +116,17 @@ function wantedRotationState(
 /** Whether the noted password follows from another Secret than this seed. */
 const isOfEarlierSeed = (noted: GrantedState | undefined, seed: string): boolean => noted?.password?.seed !== seed;
 
-/** Whether an EtcdUser's Secret already has the current password, judged by its user name, which alternates with each rotation. */
+/**
+ * Whether an EtcdUser's Secret already has the current password, judged by its user name, which alternates with each
+ * rotation.
+ */
 const isPasswordInSecret = ({ password }: RotationState, etcdUser: EtcdUserFacts | undefined): boolean =>
   etcdUser?.username !== undefined && etcdUser.username === password?.username;
 
-/** Drops the former password of an EtcdUser after the overlap of a rotation. That hour begins when the Secret has the new user. */
+/**
+ * Drops the former password of an EtcdUser after the overlap of a rotation. That hour begins when the Secret has the
+ * new user.
+ */
 function applyOverlap(last: GrantedState, etcdUser: EtcdUserFacts | undefined, now: number): RotationState {
   const { generation: _, ...rotation } = last;
   if (rotation.former === undefined || !isPasswordInSecret(rotation, etcdUser)) return rotation;
@@ -125,9 +135,9 @@ function applyOverlap(last: GrantedState, etcdUser: EtcdUserFacts | undefined, n
 }
 
 /**
- * Rotates an EtcdUser's password, on request or after a change of the seed Secret, by switching to the other of the account's two etcd users.
- * The number of a password (`turn`) follows from the EtcdUser. So even without the grants ConfigMap, the user in the Secret gets the same password again, and a
- * replaced password never returns.
+ * Rotates an EtcdUser's password, on request or after a change of the seed Secret, by switching to the other of the
+ * account's two etcd users. The number of a password (`turn`) follows from the EtcdUser. So even without the grants
+ * ConfigMap, the user in the Secret gets the same password again, and a replaced password never returns.
  */
 function rotateIfRequested(
   account: KnownAccount,

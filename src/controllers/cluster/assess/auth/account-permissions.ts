@@ -11,7 +11,10 @@ export type PermissionEntry = Extract<AuthEntry, { readonly kind: 'Permission' }
 export const permissionsFound = ({ found = [] }: KnownAccount): readonly PermissionEntry[] =>
   found.filter((entry) => entry.kind === 'Permission');
 
-/** The permissions that an account is entitled to. Without its EtcdUser, the spec of the cluster still says what an account can have at most. */
+/**
+ * The permissions that an account is entitled to. Without its EtcdUser, the spec of the cluster still says what an
+ * account can have at most.
+ */
 export function permissionsAllowed(
   { cluster }: AccountInputs,
   { etcdUser, namespace, role }: KnownAccount,
@@ -61,8 +64,9 @@ function mergePermissions(all: readonly PermissionEntry[]): readonly PermissionE
 }
 
 /**
- * The grants and revocations that lead to the wanted permissions. New permissions come first, so keys that stay allowed never fail. If two ranges begin
- * with one key, etcd can keep the old access beside the new one. Only a removal ends both.
+ * The grants and revocations that lead to the wanted permissions. New permissions come first, so keys that stay allowed
+ * never fail. If two ranges begin with one key, etcd can keep the old access beside the new one. Only a removal ends
+ * both.
  */
 export function permissionChanges(account: KnownAccount, wanted: readonly PermissionEntry[]): readonly AuthChange[] {
   const found = permissionsFound(account);

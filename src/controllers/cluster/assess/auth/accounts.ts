@@ -1,4 +1,5 @@
-// The accounts of EtcdUsers that etcd has, that the notes name, or that objects ask for, and which account has which name. Pure.
+// The accounts of EtcdUsers that etcd has, that the notes name, or that objects ask for, and which account has which
+// name. Pure.
 import {
   parseAccountRole,
   accountLimitReached,
@@ -17,14 +18,16 @@ import type { Observed } from '../../observed/observed.ts';
 /** The fields of an observation that decisions about the etcd accounts of EtcdUsers use. */
 export type AccountInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'grants' | 'now' | 'earlier'>;
 
-/** The etcd account (role and users) of an EtcdUser, with what etcd, the grants ConfigMap and the EtcdUser say about it. */
+/**
+ * The etcd account (role and users) of an EtcdUser, with what etcd, the grants ConfigMap and the EtcdUser say about it.
+ */
 export interface KnownAccount extends UserAccount {
   readonly role: string;
   readonly isInEtcd: boolean;
   readonly note: Grant | undefined;
   /**
-   * `gone`: also if the EtcdUser now asks for another account. `unknown`: the operator cannot list its namespace. `migrated`: it still names the source of a
-   * live migration.
+   * `gone`: also if the EtcdUser now asks for another account. `unknown`: the operator cannot list its namespace.
+   * `migrated`: it still names the source of a live migration.
    */
   readonly etcdUser: EtcdUserFacts | 'gone' | 'unknown' | 'migrated';
   /** Undefined: etcd has not answered. */
@@ -44,7 +47,8 @@ const accountRequestedBy = ({ namespace, uid, access: { login, user } }: EtcdUse
 });
 
 /**
- * All known etcd accounts of EtcdUsers, by priority for a contested user name: those in etcd, those recorded without a conflict, then older EtcdUsers first.
+ * All known etcd accounts of EtcdUsers, by priority for a contested user name: those in etcd, those recorded without a
+ * conflict, then older EtcdUsers first.
  */
 export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoizeByObject((o) => {
   if (o.grants === undefined) return [];
@@ -76,7 +80,9 @@ export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoize
   );
 });
 
-/** The accounts that EtcdUsers request and that fit into the limits. An EtcdUser that already has an account keeps it. */
+/**
+ * The accounts that EtcdUsers request and that fit into the limits. An EtcdUser that already has an account keeps it.
+ */
 function admittedAccounts(users: readonly EtcdUserFacts[], before: readonly UserAccount[]): readonly UserAccount[] {
   const placed = new Map(before.map((account) => [account.uid, account]));
   const all = [...placed.values()];
@@ -117,8 +123,9 @@ const usersFound = ({ found = [] }: KnownAccount): readonly string[] =>
   found.flatMap((entry) => (entry.kind === 'User' ? entry.user : []));
 
 /**
- * The etcd users that belong to the account: those with its role, or without any. The role is created first and removed last, so a user without any role
- * is what a crash has left. None if the role does not exist, and never a reserved user.
+ * The etcd users that belong to the account: those with its role, or without any. The role is created first and removed
+ * last, so a user without any role is what a crash has left. None if the role does not exist, and never a reserved
+ * user.
  */
 export const ownUsers = (account: KnownAccount): readonly string[] =>
   usersFound(account).filter(

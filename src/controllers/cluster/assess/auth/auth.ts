@@ -1,4 +1,5 @@
-// What differs between the users of etcd and those of the spec. The operator adds what is missing, and removes only what it has added. Pure.
+// What differs between the users of etcd and those of the spec. The operator adds what is missing, and removes only
+// what it has added. Pure.
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import {
   etcdUserRolePrefix,
@@ -42,8 +43,8 @@ export const isAuthOn = ({ auth, cluster }: Pick<Observed, 'auth' | 'cluster'>):
   auth === undefined ? cluster.status?.auth?.enabled === true : includesEntry(auth.entries, enabledEntry);
 
 /**
- * The operator's record of the users, roles and passwords that it has set in this etcd cluster (auth notes). Those of another cluster ID are reset: the data of
- * a snapshot can have older users and passwords.
+ * The operator's record of the users, roles and passwords that it has set in this etcd cluster (auth notes). Those of
+ * another cluster ID are reset: the data of a snapshot can have older users and passwords.
  */
 export function currentAuthNotes(o: AuthStateInputs): AuthNotes {
   const clusterID = latchedClusterID(o) ?? '';
@@ -61,8 +62,8 @@ export function currentAuthNotes(o: AuthStateInputs): AuthNotes {
 }
 
 /**
- * The users, roles and permissions that the operator had added to the previous etcd cluster. After a restore in place or a loss of quorum, the new etcd cluster
- * has users of the old one, also some that the spec had removed.
+ * The users, roles and permissions that the operator had added to the previous etcd cluster. After a restore in place
+ * or a loss of quorum, the new etcd cluster has users of the old one, also some that the spec had removed.
  */
 function inheritedEntries({ cluster, authNotes }: AuthStateInputs, clusterID: string): readonly AuthEntry[] {
   const last = cluster.status?.recoveries?.at(-1);
@@ -99,7 +100,10 @@ export interface AuthChanges {
   readonly passwords: readonly PasswordChange[];
 }
 
-/** Plans the changes that bring etcd's users, roles and passwords to `spec.auth`. Whether authentication is on is a question of its own. */
+/**
+ * Plans the changes that bring etcd's users, roles and passwords to `spec.auth`. Whether authentication is on is a
+ * question of its own.
+ */
 export function planAuthChanges(o: Observed): AuthChanges {
   const { auth } = o.cluster.spec;
   const found = o.auth?.entries ?? [];
@@ -122,7 +126,10 @@ export function planAuthChanges(o: Observed): AuthChanges {
   };
 }
 
-/** Returns a predicate: whether an entry belongs to no EtcdUser. The users and roles of EtcdUsers belong to the rule `grants` alone. */
+/**
+ * Returns a predicate: whether an entry belongs to no EtcdUser. The users and roles of EtcdUsers belong to the rule
+ * `grants` alone.
+ */
 function isOfNoAccount(o: Observed): (entry: AuthEntry) => boolean {
   const names = namesOfAccounts(o);
   return (entry) =>
@@ -190,7 +197,10 @@ export function authNotesAfter(o: AuthStateInputs, { added, removed, passwords }
 /** Whether the spec enables etcd authentication. */
 export const wantsAuth = ({ cluster }: Pick<Observed, 'cluster'>): boolean => cluster.spec.auth?.enabled === true;
 
-/** Whether to turn authentication off: the spec says so, or no longer asks for what the operator has turned on. If it was turned on by hand, it stays on. */
+/**
+ * Whether to turn authentication off: the spec says so, or no longer asks for what the operator has turned on. If it
+ * was turned on by hand, it stays on.
+ */
 export const shouldDisableAuth = (o: AuthStateInputs): boolean =>
   isAuthOn(o) &&
   !wantsAuth(o) &&
@@ -202,7 +212,10 @@ export const usersWithPasswordSecret = ({ cluster: { spec } }: Pick<Observed, 'c
     secret === undefined ? [] : [{ user, secret }],
   );
 
-/** Whether members of 3.4 and of another minor version are mixed. With a password that a newer member writes, anybody can log in at members of etcd 3.4. */
+/**
+ * Whether members of 3.4 and of another minor version are mixed. With a password that a newer member writes, anybody
+ * can log in at members of etcd 3.4.
+ */
 export function isBetween34And35(o: Pick<Observed, 'members'>): boolean {
   const versions = o.members.flatMap((m) => [m.latch.version, reachableAnswerOf(m)?.version]);
   const minors = new Set(versions.flatMap((version) => (version === undefined ? [] : [minorOf(version)])));
@@ -210,8 +223,8 @@ export function isBetween34And35(o: Pick<Observed, 'members'>): boolean {
 }
 
 /**
- * Whether clients are kept out until authentication is on. Only in a new cluster that no client has ever reached, and not if members must first restart
- * with TLS.
+ * Whether clients are kept out until authentication is on. Only in a new cluster that no client has ever reached, and
+ * not if members must first restart with TLS.
  */
 export function awaitsAuth(o: AuthStateInputs): boolean {
   const { auth, history = [], plan } = o.cluster.status ?? {};
@@ -232,14 +245,20 @@ type AuthSpec = NonNullable<EtcdClusterSpec['auth']>;
 /** An etcd role in `spec.auth.roles`. */
 type RoleSpec = NonNullable<AuthSpec['roles']>[number];
 
-/** The user root and its role. etcd turns authentication on only with this user. Where members ask for certificates, the operator is this user. */
+/**
+ * The user root and its role. etcd turns authentication on only with this user. Where members ask for certificates, the
+ * operator is this user.
+ */
 export const rootEntries: readonly AuthEntry[] = [
   { kind: 'Role', role: 'root' },
   { kind: 'User', user: 'root' },
   { kind: 'UserRole', user: 'root', role: 'root' },
 ];
 
-/** The users, roles and permissions of the spec, in the order in which etcd accepts them. Whether authentication is on is not among them. */
+/**
+ * The users, roles and permissions of the spec, in the order in which etcd accepts them. Whether authentication is on
+ * is not among them.
+ */
 const wantedEntries = ({ roles = [], users = [] }: AuthSpec): readonly AuthEntry[] => [
   ...rootEntries,
   ...roles.flatMap(entriesOfRole),
@@ -263,7 +282,9 @@ const entriesOfRole = ({ name: role, permissions = [] }: RoleSpec): AuthEntry[] 
 /** The permission of an etcd role for one key range. */
 type Permission = Extract<AuthEntry, { readonly kind: 'Permission' }>;
 
-/** Adds a permission, or merges it with one for the same keys. etcd keeps one permission for the same keys of a role. */
+/**
+ * Adds a permission, or merges it with one for the same keys. etcd keeps one permission for the same keys of a role.
+ */
 function mergePermission(all: readonly Permission[], next: Permission): readonly Permission[] {
   const same = all.findIndex(({ key, rangeEnd }) => key === next.key && rangeEnd === next.rangeEnd);
   const before = all[same];
@@ -283,7 +304,10 @@ export interface ClaimReference {
   readonly uid: string;
 }
 
-/** The ConfigMap with the auth notes. The PVCs own the notes as well: a cluster that continues with their data has the same users. */
+/**
+ * The ConfigMap with the auth notes. The PVCs own the notes as well: a cluster that continues with their data has the
+ * same users.
+ */
 export function desiredAuthNotesConfigMap(
   cluster: ClusterName,
   pvcs: readonly ClaimReference[],

@@ -41,7 +41,10 @@ export function voterForAuthCalls({
   return serving.find(({ isSecure }) => isSecure) ?? serving[0];
 }
 
-/** The backoff keys of the background steps that all EtcdUsers share: writing the grants ConfigMap (`notes`) and the password seed Secret. */
+/**
+ * The backoff keys of the background steps that all EtcdUsers share: writing the grants ConfigMap (`notes`) and the
+ * password seed Secret.
+ */
 export const sharedStepTargets = { notes: 'notes', seed: 'seed' } as const;
 
 /** How long a refused background step waits before its retry. */
@@ -75,7 +78,10 @@ interface NameConflict {
   readonly isLeaving: boolean;
 }
 
-/** Plans the etcd changes for the account of one EtcdUser: keeps it up to date, or removes it if it is obsolete or its name is taken. */
+/**
+ * Plans the etcd changes for the account of one EtcdUser: keeps it up to date, or removes it if it is obsolete or its
+ * name is taken.
+ */
 function planAccount(
   o: AccountInputs,
   account: KnownAccount,
@@ -105,7 +111,10 @@ function isAccountObsolete(o: AccountInputs, account: KnownAccount): boolean {
 const isWithoutValidRequest = ({ etcdUser }: KnownAccount): boolean =>
   typeof etcdUser === 'string' || etcdUser.access.refusal !== undefined;
 
-/** A user name that an EtcdUser's account wants, and that `spec.auth.users` or somebody else has taken. Undefined for a working account: it keeps its names. */
+/**
+ * A user name that an EtcdUser's account wants, and that `spec.auth.users` or somebody else has taken. Undefined for a
+ * working account: it keeps its names.
+ */
 function takenName({ cluster }: AccountInputs, account: KnownAccount): string | undefined {
   const names = usernamesOf(account);
   if (ownUsers(account).some((user) => hasAccountRole(account, user))) return undefined;
@@ -123,7 +132,9 @@ const removalChanges = (account: KnownAccount): readonly AccountChange[] => [
   ...(isRoleFound(account) ? [{ entry: { kind: 'Role', role: account.role }, isWanted: false } as const] : []),
 ];
 
-/** What the state of the cluster allows for the accounts of all EtcdUsers, such as adding users and setting passwords. */
+/**
+ * What the state of the cluster allows for the accounts of all EtcdUsers, such as adding users and setting passwords.
+ */
 interface GrantContext {
   /** Authentication is on. Without authentication, each certificate opens everything. */
   readonly isOn: boolean;
@@ -133,7 +144,9 @@ interface GrantContext {
   readonly seed: string | undefined;
 }
 
-/** What the state of the cluster allows for the accounts of EtcdUsers now, such as adding users and setting passwords. */
+/**
+ * What the state of the cluster allows for the accounts of EtcdUsers now, such as adding users and setting passwords.
+ */
 function grantContextOf(o: AccountInputs): GrantContext {
   const { notes, seed } = o.grants ?? {};
   const isOn = isAuthOn(o);
@@ -152,7 +165,10 @@ function grantContextOf(o: AccountInputs): GrantContext {
 const usableSeedUID = (seed: GrantFacts['seed']): string | undefined =>
   typeof seed === 'object' && seed.isUsable ? seed.uid : undefined;
 
-/** Whether an account can get new permissions: it is noted without a name conflict, and its EtcdUser is valid and not being deleted. */
+/**
+ * Whether an account can get new permissions: it is noted without a name conflict, and its EtcdUser is valid and not
+ * being deleted.
+ */
 const canReceiveGrants = (o: AccountInputs, account: KnownAccount): boolean =>
   isNoted(account) && !isWithoutValidRequest(account) && !isUserTerminating(o, account);
 
@@ -173,7 +189,10 @@ function planAccountUpkeep(o: AccountInputs, account: KnownAccount, context: Gra
   };
 }
 
-/** The etcd changes that create the role of an EtcdUser's account and give it the allowed permissions. Unless `isWhole`, permissions are only reduced. */
+/**
+ * The etcd changes that create the role of an EtcdUser's account and give it the allowed permissions. Unless `isWhole`,
+ * permissions are only reduced.
+ */
 function roleChanges(o: AccountInputs, account: KnownAccount, isWhole: boolean): readonly AccountChange[] {
   if (!isWhole) return permissionChanges(account, permissionsKept(o, account));
   const role = { entry: { kind: 'Role', role: account.role }, isWanted: true } as const;
@@ -181,8 +200,8 @@ function roleChanges(o: AccountInputs, account: KnownAccount, isWhole: boolean):
 }
 
 /**
- * The credential fields of an EtcdUser's record in the grants ConfigMap: `given` while authentication is on and etcd has the credentials.
- * Otherwise `earlier`: the last known ones, to be set again.
+ * The credential fields of an EtcdUser's record in the grants ConfigMap: `given` while authentication is on and etcd
+ * has the credentials. Otherwise `earlier`: the last known ones, to be set again.
  */
 const grantStateFields = (
   { isOn }: GrantContext,
@@ -202,15 +221,18 @@ const revokeOtherRoles = (account: KnownAccount): readonly AccountChange[] =>
       .map((role) => ({ entry: { kind: 'UserRole', user, role }, isWanted: false }) as const),
   );
 
-/** An EtcdUser's credential state in the grants ConfigMap. `given`: only if it is true of this etcd cluster. `last`: the latest, also from before a restore. */
+/**
+ * An EtcdUser's credential state in the grants ConfigMap. `given`: only if it is true of this etcd cluster. `last`: the
+ * latest, also from before a restore.
+ */
 const notedCredentialsOf = ({ note }: KnownAccount, { areNotesTrue }: GrantContext) => ({
   given: areNotesTrue ? note?.given : undefined,
   last: note?.given ?? note?.earlier,
 });
 
 /**
- * The existing note (record) of an EtcdUser's account, carried over to this etcd cluster. An account gets its first note when etcd has said that its names are
- * free.
+ * The existing note (record) of an EtcdUser's account, carried over to this etcd cluster. An account gets its first
+ * note when etcd has said that its names are free.
  */
 function carriedOverNote(account: KnownAccount, context: GrantContext): Grant | undefined {
   if (account.note === undefined || account.note.taken !== undefined) return account.note;

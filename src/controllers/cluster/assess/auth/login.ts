@@ -1,5 +1,6 @@
 // Whether the operator gets into etcd with its password, and which members must ask for a certificate until then. Pure.
-// Danger avoided: a member that knows the operator neither by a certificate nor by a password, or that asks its clients for neither.
+// Danger avoided: a member that knows the operator neither by a certificate nor by a password, or that asks its clients
+// for neither.
 // Why a new Pod is the way back in: docs/decisions/0017-users.md
 import { operatorUser } from '../../../../etcd/auth.ts';
 import { wantedTLS } from '../../desired/tls.ts';
@@ -21,7 +22,10 @@ export const wantsPasswordAuth = (o: Pick<OperatorLoginInputs, 'cluster'>): bool
 /** Whether the operator has created its own etcd user, or has begun to. */
 export const hasOperatorUser = ({ authNotes }: OperatorLoginInputs): boolean => authNotes?.operator !== undefined;
 
-/** Whether the operator logs in with its own password. Otherwise somebody has turned authentication on by hand, and only a certificate lets the operator in. */
+/**
+ * Whether the operator logs in with its own password. Otherwise somebody has turned authentication on by hand, and only
+ * a certificate lets the operator in.
+ */
 const usesOperatorPassword = (o: OperatorLoginInputs): boolean => wantsAuth(o) || hasOperatorUser(o);
 
 /** This etcd cluster has got the password that the Secret has now, and no member has refused it since. */
@@ -32,29 +36,30 @@ export const isOperatorPasswordSet = (o: OperatorLoginInputs): boolean =>
 export const runsWithoutClientCertAuth = ({ pod }: ObservedMember): boolean => pod?.withoutCertificates === true;
 
 /**
- * Whether the operator needs its own user with a password. Also after the spec has changed, until the last member asks for certificates or authentication
- * is off.
+ * Whether the operator needs its own user with a password. Also after the spec has changed, until the last member asks
+ * for certificates or authentication is off.
  */
 export const needsOperatorPassword = (o: OperatorLoginInputs): boolean =>
   wantsPasswordAuth(o) ||
   (o.members.some(runsWithoutClientCertAuth) && (awaitsAuth(o) || (hasOperatorUser(o) && isAuthOn(o))));
 
 /**
- * Whether `spec.auth.users` has the name of the operator's user. An earlier CRD allowed this name. Such a user has a password that an application knows,
- * so it must never get the role root.
+ * Whether `spec.auth.users` has the name of the operator's user. An earlier CRD allowed this name. Such a user has a
+ * password that an application knows, so it must never get the role root.
  */
 export const isOperatorNameTaken = ({ cluster }: OperatorLoginInputs): boolean =>
   cluster.spec.auth?.users?.some(({ name }) => name === operatorUser) === true;
 
 /**
- * Whether the member's next Pod must require client certificates, although the spec does not. A member that runs without them stays so: its clients have none.
+ * Whether the member's next Pod must require client certificates, although the spec does not. A member that runs
+ * without them stays so: its clients have none.
  */
 export const mustAskForCertificate = (o: OperatorLoginInputs, m: ObservedMember | undefined): boolean =>
   !isStandbyMember(m) && (awaitsUsers(o) || awaitsPassword(o, m));
 
 /**
- * Whether the member belongs to a standby that still follows its source. Such a member never falls back to client certificates. Clients must get in right after
- * the takeover. The operator then gets in with the password of root.
+ * Whether the member belongs to a standby that still follows its source. Such a member never falls back to client
+ * certificates. Clients must get in right after the takeover. The operator then gets in with the password of root.
  */
 const isStandbyMember = (m: ObservedMember | undefined): boolean => m?.latch.standby === 'Follows';
 
@@ -66,8 +71,8 @@ function awaitsPassword(o: OperatorLoginInputs, m: ObservedMember | undefined): 
 }
 
 /**
- * Whether members need client certificates until authentication is on. Until authentication is on, only certificates protect the keys: those of a cluster
- * that has asked for them so far, or those of a snapshot.
+ * Whether members need client certificates until authentication is on. Until authentication is on, only certificates
+ * protect the keys: those of a cluster that has asked for them so far, or those of a snapshot.
  */
 function awaitsUsers(o: OperatorLoginInputs): boolean {
   if (!wantsPasswordAuth(o) || isAuthOn(o) || o.members.some(runsWithoutClientCertAuth)) return false;
@@ -79,20 +84,23 @@ const isRestored = ({ members }: OperatorLoginInputs): boolean =>
   members.some(({ latch }) => latch.restored !== undefined);
 
 /**
- * Whether the operator keeps its earlier password during the upgrade from 3.4. No password changes then, and the upgrade could not end while a member
- * waits for one.
+ * Whether the operator keeps its earlier password during the upgrade from 3.4. No password changes then, and the
+ * upgrade could not end while a member waits for one.
  */
 const keepsOldPassword = (o: OperatorLoginInputs): boolean =>
   isBetween34And35(o) && (currentAuthNotes(o).operator ?? '') !== '';
 
 /**
- * Whether the data possibly has users: it was restored, or the operator has enabled authentication before. Before a member answers, nobody knows whether
- * its data has authentication on.
+ * Whether the data possibly has users: it was restored, or the operator has enabled authentication before. Before a
+ * member answers, nobody knows whether its data has authentication on.
  */
 const hasEarlierUsers = (o: OperatorLoginInputs): boolean =>
   isRestored(o) || o.authNotes?.made.some(({ kind }) => kind === 'Enabled') === true;
 
-/** Whether a member's Pod requires client certificates only to let the operator in, while clients use other members without any. */
+/**
+ * Whether a member's Pod requires client certificates only to let the operator in, while clients use other members
+ * without any.
+ */
 export const isForOperatorOnly = (o: OperatorLoginInputs, { pod }: ObservedMember): boolean =>
   pod?.letsOperatorIn === true &&
   wantsPasswordAuth(o) &&

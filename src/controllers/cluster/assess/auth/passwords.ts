@@ -43,8 +43,8 @@ export function passwordFaultOf(
 }
 
 /**
- * Whether all members run the same patch of 3.4. Early patches of 3.4 take a long password, and later ones refuse it. Each member decides alone, so all
- * must run the same.
+ * Whether all members run the same patch of 3.4. Early patches of 3.4 take a long password, and later ones refuse it.
+ * Each member decides alone, so all must run the same.
  */
 function runsOnePatchOf34({ members }: PasswordInputs): boolean {
   const [version = '', ...others] = new Set(
@@ -53,7 +53,10 @@ function runsOnePatchOf34({ members }: PasswordInputs): boolean {
   return minorOf(version) === '3.4' && others.length === 0;
 }
 
-/** The etcd users whose password is set without its final line break. An auth ConfigMap without this list is from operator 0.1.0: then all its users. */
+/**
+ * The etcd users whose password is set without its final line break. An auth ConfigMap without this list is from
+ * operator 0.1.0: then all its users.
+ */
 export const trimmedUsersOf = (notes: AuthNotes | undefined): readonly string[] =>
   notes?.trimmed ?? Object.keys(notes?.passwords ?? {});
 
@@ -61,8 +64,8 @@ export const trimmedUsersOf = (notes: AuthNotes | undefined): readonly string[] 
 export const isPasswordTrimmed = (notes: AuthNotes, user: string): boolean => trimmedUsersOf(notes).includes(user);
 
 /**
- * Whether a user's password is still set without its final line break: the Secret has no password, or one with a line break. With a password that has no line
- * break, the application no longer depends on the difference.
+ * Whether a user's password is still set without its final line break: the Secret has no password, or one with a line
+ * break. With a password that has no line break, the application no longer depends on the difference.
  */
 export const staysTrimmed = (o: PasswordInputs, { secret }: UserWithSecret): boolean =>
   (o.auth?.passwords[nameOfPassword(secret)] ?? '') === '' || observedPasswordFlaws(o, secret).includes('LineBreak');
@@ -70,7 +73,9 @@ export const staysTrimmed = (o: PasswordInputs, { secret }: UserWithSecret): boo
 /** The fields of an observation that show which passwords etcd has refused, and when. */
 type RefusalInputs = Pick<Observed, 'auth' | 'earlier' | 'now'>;
 
-/** The record that etcd has refused the password in the current version of this user's Secret. Undefined if it has not. */
+/**
+ * The record that etcd has refused the password in the current version of this user's Secret. Undefined if it has not.
+ */
 export const passwordRefusalOf = (
   { auth, earlier }: RefusalInputs,
   { user, secret }: UserWithSecret,
@@ -80,8 +85,8 @@ export const passwordRefusalOf = (
   );
 
 /**
- * Whether the retry of a refused password still waits. Each pause is as long as all before it: a short refusal ends soon, and a lasting one leaves the
- * status steady.
+ * Whether the retry of a refused password still waits. Each pause is as long as all before it: a short refusal ends
+ * soon, and a lasting one leaves the status steady.
  */
 export function isPasswordBackingOff(o: RefusalInputs, login: UserWithSecret): boolean {
   const refusal = passwordRefusalOf(o, login);

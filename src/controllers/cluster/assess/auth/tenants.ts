@@ -1,10 +1,14 @@
-// Whether EtcdUsers of other namespaces have credentials, or had a certificate from a CA that members still trust. Pure.
+// Whether EtcdUsers of other namespaces have credentials, or had a certificate from a CA that members still trust.
+// Pure.
 import type { EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
 import { parseTimeMs, rfc3339 } from '../../../../values/time.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { accountsInEtcd } from './accounts.ts';
 
-/** The other namespaces whose EtcdUsers have an account in this cluster. From the grants ConfigMap, and from etcd: somebody can have deleted the ConfigMap. */
+/**
+ * The other namespaces whose EtcdUsers have an account in this cluster. From the grants ConfigMap, and from etcd:
+ * somebody can have deleted the ConfigMap.
+ */
 export function namespacesOfTenants(o: Observed): readonly string[] {
   const accounts = [...(o.grants?.notes?.grants ?? []), ...accountsInEtcd(o)];
   return [...new Set(accounts.map(({ namespace }) => namespace))]
@@ -13,8 +17,8 @@ export function namespacesOfTenants(o: Observed): readonly string[] {
 }
 
 /**
- * The next `status.tenants`: whether other namespaces have etcd accounts, and since when. Kept until the CA of the last tenant is no longer trusted.
- * Nothing else remembers that a certificate has left the namespace.
+ * The next `status.tenants`: whether other namespaces have etcd accounts, and since when. Kept until the CA of the last
+ * tenant is no longer trusted. Nothing else remembers that a certificate has left the namespace.
  */
 export function tenantsStatus(o: Observed): EtcdClusterStatus['tenants'] {
   const { tenants: before } = { ...o.cluster.status };

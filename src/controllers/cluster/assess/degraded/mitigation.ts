@@ -78,7 +78,9 @@ function isUnwell(o: Observed, m: ObservedMember): boolean {
   return symptomOf(o, m) !== undefined || (hasRestarted && isDiskStillSlow(o, m));
 }
 
-/** Whether the member's readiness gate is to be closed. It takes a symptom to close, and then stays so for the incident. */
+/**
+ * Whether the member's readiness gate is to be closed. It takes a symptom to close, and then stays so for the incident.
+ */
 export function isKeptFromClients(o: Observed, m: ObservedMember): boolean {
   if (suspectOf(o)?.member !== m || !doesAnotherServe(o, m)) return false;
   if (!isFailing(o, m) && isNeededInBudget(o, m)) return false;

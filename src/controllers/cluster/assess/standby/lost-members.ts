@@ -12,15 +12,15 @@ const isUnavailable = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.containersReady !== true || m.pod.deleting || isOnDeadNode(o, m);
 
 /**
- * Whether the data of the member is lost, or its PVC is being deleted while it is unavailable. A PVC stays in deletion for as long as its Pod is on a dead
- * node.
+ * Whether the data of the member is lost, or its PVC is being deleted while it is unavailable. A PVC stays in deletion
+ * for as long as its Pod is on a dead node.
  */
 const isLost = (o: Observed, m: ObservedMember): boolean =>
   dataLossReason(o, m) !== undefined || (m.claim?.deleting === true && isUnavailable(o, m));
 
 /**
- * The names of the standby members that are gone or have lost their data. A takeover must not skip one that is only unavailable:
- * it can know that the voters which the feeder (replication agent) stands in for are removed.
+ * The names of the standby members that are gone or have lost their data. A takeover must not skip one that is only
+ * unavailable: it can know that the voters which the feeder (replication agent) stands in for are removed.
  */
 export const lostStandbyMemberNames = (o: Observed): readonly string[] =>
   standbyMemberNames(o).filter((name) => !o.members.some((m) => m.name === name && !isLost(o, m)));
@@ -29,13 +29,19 @@ export const lostStandbyMemberNames = (o: Observed): readonly string[] =>
 export const unavailableStandbyMembers = (o: Observed): readonly ObservedMember[] =>
   standbyMembers(o).filter((m) => isUnavailable(o, m) && !isLost(o, m));
 
-/** Whether the standby keeps a majority without so many members. Each acknowledged write is on one of a majority, before the takeover and after it. */
+/**
+ * Whether the standby keeps a majority without so many members. Each acknowledged write is on one of a majority, before
+ * the takeover and after it.
+ */
 export function isMajorityWithout(o: Observed, missing: number): boolean {
   const { length } = standbyMemberNames(o);
   return length - missing >= quorumSize(length);
 }
 
-/** Describes the standby for a cutover command to its feeder (replication agent). During a takeover, lost members are listed apart, to be skipped. */
+/**
+ * Describes the standby for a cutover command to its feeder (replication agent). During a takeover, lost members are
+ * listed apart, to be skipped.
+ */
 export function standbyForSwitchOrder(o: Observed): StandbyTarget {
   const copy = describeStandbyForFeeder(o);
   const names = o.standby?.phase === 'TakingOver' ? lostStandbyMemberNames(o) : [];

@@ -17,7 +17,10 @@ import { isHibernated } from '../wanted.ts';
 /** The fields of an observation that show the phase and the feeder of a standby cluster. */
 type StandbyInputs = Pick<Observed, 'standby'>;
 
-/** Whether the cluster is a standby that has not taken over: its members have no leader of their own, or the operator has not seen one yet. */
+/**
+ * Whether the cluster is a standby that has not taken over: its members have no leader of their own, or the operator
+ * has not seen one yet.
+ */
 export const isStandbyCluster = ({ standby }: StandbyInputs): boolean =>
   standby !== undefined && standby.phase !== 'TakenOver';
 
@@ -89,7 +92,10 @@ export const replicatedRevision = (o: Observed): number | undefined =>
 const toOptionalNumber = (digits: string | undefined): number | undefined =>
   digits === undefined ? undefined : Number(digits);
 
-/** How far the PVC of this standby member has replicated the source. For a PVC of an earlier standby, only the revision in its annotation counts. */
+/**
+ * How far the PVC of this standby member has replicated the source. For a PVC of an earlier standby, only the revision
+ * in its annotation counts.
+ */
 export function replicatedPositionOf(o: Observed, m: ObservedMember): ReplicationNote | undefined {
   const noted = parseReplicationNote(m.latch);
   if (noted === undefined || isQuarantined(m.latch)) return noted;
@@ -97,7 +103,10 @@ export function replicatedPositionOf(o: Observed, m: ObservedMember): Replicatio
   return { ...noted, revision, term: Math.max(noted.term, o.cluster.status?.standby?.sourceTerm ?? 0) };
 }
 
-/** The furthest revision and term of the source cluster that any intact standby PVC has replicated. Undefined if no PVC has data: then any source is right. */
+/**
+ * The furthest revision and term of the source cluster that any intact standby PVC has replicated. Undefined if no PVC
+ * has data: then any source is right.
+ */
 export function highestKeptPosition(o: Observed): ReplicatedPosition | undefined {
   const kept = o.members.filter((m) => hasBase(m) && m.claim?.deleting === false && dataLossReason(o, m) === undefined);
   const [most] = kept
@@ -113,20 +122,26 @@ export const toSourcePosition = ({ clusterID, revision, term }: ReplicatedPositi
   term: String(term),
 });
 
-/** Converts a position of the source (cluster ID, revision, term) from the strings of the feeder's protocol to numbers. */
+/**
+ * Converts a position of the source (cluster ID, revision, term) from the strings of the feeder's protocol to numbers.
+ */
 export const toReplicatedPosition = ({ clusterID, revision, term }: SourcePosition): ReplicatedPosition => ({
   clusterID,
   revision: Number(revision),
   term: Number(term),
 });
 
-/** Describes the standby for the command that has its feeder (replication agent) replicate. Undefined until all members have the base snapshot. */
+/**
+ * Describes the standby for the command that has its feeder (replication agent) replicate. Undefined until all members
+ * have the base snapshot.
+ */
 export const standbyForFeedOrder = (o: Observed): StandbyTarget | undefined =>
   allMembersHaveBase(o) && standbyBaseOf(o) !== undefined ? describeStandbyForFeeder(o) : undefined;
 
 /**
- * Describes a standby for its feeder (replication agent): base snapshot, source position, members, and the voters that the feeder stands in for.
- * Includes members whose PVC is deleted: the write fence on the source must end even if no PVC is left.
+ * Describes a standby for its feeder (replication agent): base snapshot, source position, members, and the voters that
+ * the feeder stands in for. Includes members whose PVC is deleted: the write fence on the source must end even if no
+ * PVC is left.
  */
 export function describeStandbyForFeeder(o: Observed): StandbyTarget {
   const names = standbyMemberNames(o);
@@ -166,8 +181,8 @@ function positionFromStatus({ cluster, standby }: Observed): ReplicationNote {
 }
 
 /**
- * Whether the operator can still log in if the source has authentication on. With the users of the source, etcd knows the operator by its certificate, or
- * by the password of root.
+ * Whether the operator can still log in if the source has authentication on. With the users of the source, etcd knows
+ * the operator by its certificate, or by the password of root.
  */
 export function acceptsSourceAuth(spec: EtcdClusterSpec): boolean {
   const knowsRoot = spec.auth?.enabled === true && spec.auth.rootPasswordSecret !== undefined;

@@ -15,17 +15,26 @@ export function openSwitch({ cluster: { status } }: SwitchInputs): SwitchStatus 
 /** Whether a Switch (cutover) has begun, and is neither complete nor rolled back. */
 export const isSwitchOpen = (o: SwitchInputs): boolean => openSwitch(o) !== undefined;
 
-/** The Services that were added to `spec.standby.services` after the checks of a cutover. None after a rollback, or if an earlier release began the cutover. */
+/**
+ * The Services that were added to `spec.standby.services` after the checks of a cutover. None after a rollback, or if
+ * an earlier release began the cutover.
+ */
 export function lateServiceNames({ cluster: { spec, status } }: SwitchInputs): readonly string[] {
   const { services: checked, cause } = status?.switch ?? {};
   if (checked === undefined || cause !== undefined) return [];
   return (spec.standby?.services ?? []).filter((name) => !checked.includes(name));
 }
 
-/** The ID of a Switch (cutover) for the standby's replication agent. It includes the time, because a later EtcdOperation can have the same name. */
+/**
+ * The ID of a Switch (cutover) for the standby's replication agent. It includes the time, because a later EtcdOperation
+ * can have the same name.
+ */
 export const switchID = ({ operation, askedTime }: SwitchStatus): string => `${operation}@${askedTime}`;
 
-/** The progress of the feeder (replication agent) on this cutover. Undefined if it does not answer, or has had no order for this cutover since its start. */
+/**
+ * The progress of the feeder (replication agent) on this cutover. Undefined if it does not answer, or has had no order
+ * for this cutover since its start.
+ */
 export function feederSwitchState(o: Observed, note: SwitchStatus): SwitchState | undefined {
   const state = o.standby?.state?.switch;
   return state?.operation === switchID(note) ? state : undefined;
@@ -36,13 +45,19 @@ export const sourceAddresses = (o: Observed): readonly string[] => [
   ...new Set((o.standby?.state?.answering ?? []).map(({ address }) => address)),
 ];
 
-/** The Pods at whose address the source cluster of a standby answers. Not those with the address of their node: it does not say which of its Pods answered. */
+/**
+ * The Pods at whose address the source cluster of a standby answers. Not those with the address of their node: it does
+ * not say which of its Pods answered.
+ */
 export const answeringSourcePods = (o: Observed): readonly SourcePod[] =>
   (o.old?.pods ?? []).filter(
     ({ hasNodeAddress, addresses }) => !hasNodeAddress && sourceAddresses(o).some((each) => addresses.includes(each)),
   );
 
-/** Addresses of members of the source that have no Pod in this namespace. A member also answers at the address of its Service. */
+/**
+ * Addresses of members of the source that have no Pod in this namespace. A member also answers at the address of its
+ * Service.
+ */
 export function externalSourceAddresses(o: Observed): readonly string[] {
   const all = o.standby?.state?.answering ?? [];
   const ofPods = answeringSourcePods(o).flatMap(({ addresses }) => addresses);
@@ -56,12 +71,15 @@ export function activeOwner({ old }: Observed, { owner }: SourcePod): SourcePod[
 }
 
 /**
- * Whether a source Pod has a PVC and no active owner. Without a PVC, the data ends with the Pod. With an owner, the next Pod can start empty, or with the
- * data of an old snapshot.
+ * Whether a source Pod has a PVC and no active owner. Without a PVC, the data ends with the Pod. With an owner, the
+ * next Pod can start empty, or with the data of an old snapshot.
  */
 export const isSafeToDelete = (o: Observed, pod: SourcePod): boolean => pod.hasPVC && activeOwner(o, pod) === undefined;
 
-/** The revision of a standby's source cluster, if that has accepted writes after the last one that the standby has. Otherwise undefined. */
+/**
+ * The revision of a standby's source cluster, if that has accepted writes after the last one that the standby has.
+ * Otherwise undefined.
+ */
 export function revisionAfterLateWrites(o: Observed, last: number | undefined): number | undefined {
   const source = o.standby?.state?.source;
   if (last === undefined || source === undefined) return undefined;

@@ -1,4 +1,5 @@
-// The Pod that gives a member of a standby its first data: the base, which is one snapshot of the source for all members. Pure.
+// The Pod that gives a member of a standby its first data: the base, which is one snapshot of the source for all
+// members. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import type { FetchBaseTask } from '../../../../agent/protocol/feed-task.ts';
 import { snapshotRestoreCommand, type RestoredMember } from '../../../../etcd/restore.ts';
@@ -38,7 +39,8 @@ function basePodSpec(input: BasePodInput): Raw<V1PodSpec> {
   const volume = { folder: restoreFolderOf(input), dataDir: dataPath };
   const accepted = { version, quota: quotaOf(spec) ?? 0, acceptsAuth };
   const task: FetchBaseTask = { kind: 'FetchBase', host: feederHost(cluster), base, ...volume, ...accepted };
-  // Members of different bases get different cluster tokens. No revision jump: clients go on with the revisions of the source.
+  // Members of different bases get different cluster tokens. No revision jump: clients go on with the revisions of the
+  // source.
   const token = `${input.token}-${base}`;
   const command = snapshotRestoreCommand({
     version,

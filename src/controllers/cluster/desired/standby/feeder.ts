@@ -1,4 +1,5 @@
-// The feeder (replication agent) of a standby: its Pod, and the Service at which members and restore Pods find it. Pure.
+// The feeder (replication agent) of a standby: its Pod, and the Service at which members and restore Pods find it.
+// Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import { feederFolders, feederPort, sourcePasswordFile, type FeedTask } from '../../../../agent/protocol/feed-task.ts';
 import { agentContainer, memberCertificateFolder } from '../../../../agent/protocol/task.ts';
@@ -43,7 +44,10 @@ export interface FeederInput {
   readonly sourceSize: number;
 }
 
-/** The labels of a feeder. Without the UID of the cluster: no other Service and no PodDisruptionBudget selects such a Pod. */
+/**
+ * The labels of a feeder. Without the UID of the cluster: no other Service and no PodDisruptionBudget selects such a
+ * Pod.
+ */
 export const feederLabels = ({ name }: ClusterName): Record<string, string> => ({
   [labels.name]: 'etcd-feeder',
   [labels.managedBy]: 'etcd-operator',
@@ -52,8 +56,8 @@ export const feederLabels = ({ name }: ClusterName): Record<string, string> => (
 });
 
 /**
- * Builds the Pod of the feeder (replication agent), with its fallback variants. The name has the feeder's sequence number, because a Pod on a dead node keeps
- * its name. No container restarts, so no two processes have the same number.
+ * Builds the Pod of the feeder (replication agent), with its fallback variants. The name has the feeder's sequence
+ * number, because a Pod on a dead node keeps its name. No container restarts, so no two processes have the same number.
  */
 export function feederPods(input: FeederInput): PodVariants {
   const { cluster, spec, endpoints, program, number, secretUID } = input;
@@ -125,21 +129,26 @@ const sourcePasswordMounts = ({
 export const feederHost = ({ name, namespace, domain }: ClusterName): string =>
   `${feederName(name)}.${namespace}.svc.${domain}`;
 
-/** One port for each vote that the feeder holds in the standby's raft group. Equal URLs would give the votes equal IDs. */
+/**
+ * One port for each vote that the feeder holds in the standby's raft group. Equal URLs would give the votes equal IDs.
+ */
 const votePorts = Array.from({ length: Math.max(...allowedClusterSizes) }, (_, i) => ({
   name: `feeder-${String(i + 1)}`,
   port: feederPort + i + 1,
 }));
 
-/** The voters that the feeder stands for, as many as the standby has members. So the members alone are no quorum: they elect no leader, and accept no write. */
+/**
+ * The voters that the feeder stands for, as many as the standby has members. So the members alone are no quorum: they
+ * elect no leader, and accept no write.
+ */
 export const feederVotesOf = (cluster: ClusterName, tls: MemberTLS, members: number) =>
   votePorts
     .slice(0, members)
     .map(({ name, port }) => ({ name, peerURL: `${peerScheme(tls)}//${feederHost(cluster)}:${String(port)}` }));
 
 /**
- * Builds the Service of a standby's feeder (replication agent). It selects the Pod with one sequence number, so members never talk to two feeders. It
- * publishes unready addresses, because an agent Pod is never ready.
+ * Builds the Service of a standby's feeder (replication agent). It selects the Pod with one sequence number, so members
+ * never talk to two feeders. It publishes unready addresses, because an agent Pod is never ready.
  */
 export const desiredFeederService = (cluster: ClusterName, number: number): Service => ({
   apiVersion: 'v1',

@@ -163,8 +163,8 @@ function reservedRoleWarning({ cluster }: Observed): GrantWarning | undefined {
 }
 
 /**
- * Whether client certificates without a user name exist. EtcdUsers with a password get one, and the gateway accepts it. That of a former tenant stays
- * valid.
+ * Whether client certificates without a user name exist. EtcdUsers with a password get one, and the gateway accepts it.
+ * That of a former tenant stays valid.
  */
 const hasNamelessCertificates = (o: Observed): boolean =>
   o.cluster.spec.tls?.client.requireCertificate === true &&
@@ -183,7 +183,10 @@ function gatewayRightsWarning(o: Observed): GrantWarning | undefined {
   };
 }
 
-/** Matches a key prefix without a trailing separator. After `{namespace}`, any character of namespace names can belong to a longer name. */
+/**
+ * Matches a key prefix without a trailing separator. After `{namespace}`, any character of namespace names can belong
+ * to a longer name.
+ */
 const unterminatedPrefixPattern = /(?:[\p{L}\p{N}]|\{namespace\}[-a-z0-9]*)$/u;
 
 /** Warns of a delegated prefix without a trailing separator: /shop also matches /shopping/. */

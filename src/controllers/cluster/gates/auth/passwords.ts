@@ -42,7 +42,10 @@ export function unusablePasswordWarnings(o: Observed): readonly PasswordWarning<
 const formatSecretKey = ({ secret }: UserWithSecret): string =>
   `the key ${quoteIfUnusual(secret.key)} of Secret ${quoteIfUnusual(secret.name)}`;
 
-/** Says what is wrong with a user's password Secret: it or its key is missing, or the value is empty, no text or too long. */
+/**
+ * Says what is wrong with a user's password Secret: it or its key is missing, or the value is empty, no text or too
+ * long.
+ */
 function formatPasswordFault(o: Observed, login: UserWithSecret, fault: PasswordFault): string {
   const { name, key } = login.secret;
   const counted = observedPasswordFlaws(o, login.secret).includes('LineBreak') ? ' (a line break counts)' : '';
@@ -63,7 +66,10 @@ function formatPasswordRefusal(o: Observed, login: UserWithSecret): string | und
   return `etcd refuses ${formatSecretKey(login)}: ${withFullStop(refusal.words)}`;
 }
 
-/** Tells the user how to fix the password. A command has only names that Kubernetes allows, so a shell reads them as text. */
+/**
+ * Tells the user how to fix the password. A command has only names that Kubernetes allows, so a shell reads them as
+ * text.
+ */
 function passwordAdvice(o: Observed, login: UserWithSecret, fault: PasswordFault | undefined): string {
   const { name, key } = login.secret;
   if (!isSecretName(name) || !isSecretKey(key))

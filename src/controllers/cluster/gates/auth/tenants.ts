@@ -6,11 +6,16 @@ import { namespacesOfTenants } from '../../assess/auth/tenants.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { wait, type Held } from '../rule.ts';
 
-/** The advice to rotate the CA before authentication goes off, so that the certificates of former tenants stop working. */
+/**
+ * The advice to rotate the CA before authentication goes off, so that the certificates of former tenants stop working.
+ */
 const replaceCAAdvice =
   'Replace the CA with an EtcdOperation of type RotateCertificates. Until that is complete, keep spec.auth.enabled true.';
 
-/** Keeps authentication on while EtcdUsers of other namespaces have users in etcd. The rule `grants` removes them, because no delegation is left. */
+/**
+ * Keeps authentication on while EtcdUsers of other namespaces have users in etcd. The rule `grants` removes them,
+ * because no delegation is left.
+ */
 export function waitForTenants(o: Observed): Held | undefined {
   const namespaces = namespacesOfTenants(o);
   if (namespaces.length === 0) return undefined;
@@ -25,8 +30,8 @@ export function waitForTenants(o: Observed): Held | undefined {
 }
 
 /**
- * Warns that certificates of former tenants open all keys while authentication is off. Not where clients need no certificate: there everybody has all
- * rights.
+ * Warns that certificates of former tenants open all keys while authentication is off. Not where clients need no
+ * certificate: there everybody has all rights.
  */
 export function formerTenantsWarning(o: Observed) {
   const { spec, status } = o.cluster;

@@ -10,7 +10,10 @@ import type { Bootstrap } from '../../steps/cluster.ts';
 import { clusterResourceRef, createOperationCommand, kubectl, listBackupsCommand } from '../commands.ts';
 import { isRestoringFromBackup } from './from-backup.ts';
 
-/** Tells the user how to fix a failed restore, whether requested or of `fromBackup`. `correct`: the advice on how to name another snapshot. */
+/**
+ * Tells the user how to fix a failed restore, whether requested or of `fromBackup`. `correct`: the advice on how to
+ * name another snapshot.
+ */
 export const restoreFailureAdvice = (
   o: Observed,
   pod: RestorePodFacts,
@@ -41,7 +44,10 @@ const ambiguousRestoreAdvice = (restore: Bootstrap['restore']): string =>
     ? 'Name the snapshot that you want: set `location.manifest`.'
     : 'Choose another `target`, or another snapshot. The target Snapshot needs no history, but loses all later writes.';
 
-/** Tells how to go on if the history lacks the target. For the newest data in place, that is a command: the status can have advised this restore. */
+/**
+ * Tells how to go on if the history lacks the target. For the newest data in place, that is a command: the status can
+ * have advised this restore.
+ */
 function uncoveredTargetAdvice(o: Observed, restore: Bootstrap['restore']): string {
   const clusterID = o.cluster.status?.clusterID;
   const canAcceptLoss = restore?.target === 'Newest' && restore.acceptLoss !== true;
@@ -51,7 +57,10 @@ function uncoveredTargetAdvice(o: Observed, restore: Bootstrap['restore']): stri
   return `To restore what the store has, without later writes, run ${createOperationCommand(o, spec, o.restoreAsked.operation)}.`;
 }
 
-/** Tells how to restore with the next minor of etcd. In a downgrade, the spec has the older minor before any snapshot has. */
+/**
+ * Tells how to restore with the next minor of etcd. In a downgrade, the spec has the older minor before any snapshot
+ * has.
+ */
 function newerVersionAdvice(o: Observed, own: string): string {
   const version = Object.values(minors).find(({ newest }) => isMinorAbove(newest, own))?.newest;
   if (version === undefined) return 'Fix what the message names.';

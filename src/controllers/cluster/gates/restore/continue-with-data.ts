@@ -42,8 +42,8 @@ const toRecoverySource = (m: ObservedMember): RecoverySource =>
   });
 
 /**
- * Begins a new etcd cluster from the survivors' data. The status records this before anything is stopped; from then on, it cannot be undone. `restore`:
- * a restore to the newest point in time, which only the members have.
+ * Begins a new etcd cluster from the survivors' data. The status records this before anything is stopped; from then on,
+ * it cannot be undone. `restore`: a restore to the newest point in time, which only the members have.
  */
 export function recoverFromSurvivors(
   o: Observed,
@@ -85,7 +85,10 @@ export function recoveryBootstrap(o: Observed, survivors: readonly RecoverySourc
   };
 }
 
-/** The size of the new volume, never smaller than an old one. It holds the copy of the database, a snapshot of the copy, and the new database at once. */
+/**
+ * The size of the new volume, never smaller than an old one. It holds the copy of the database, a snapshot of the copy,
+ * and the new database at once.
+ */
 function recoveryVolumeSize({ cluster: { spec } }: Observed, survivors: readonly RecoverySource[]): string {
   const { size } = spec.storage;
   const wanted = wholeQuantity(size) ?? 0;

@@ -46,7 +46,9 @@ function waitForBackupTool(o: Observed, copies: readonly RetainedObject[]): Rule
   );
 }
 
-/** Deletes the Pods on copied PVCs, once their volumes are filled. They change the copies, and can reach the original. */
+/**
+ * Deletes the Pods on copied PVCs, once their volumes are filled. They change the copies, and can reach the original.
+ */
 export function deleteCopiedPods(o: Observed): RuleVerdict | undefined {
   const isComplete = (r: RetainedObject): boolean => r.pending !== true && !r.deleting;
   const pods = podsOn(o, o.retained.filter(isCopiedClaim).filter(isComplete)).filter(isComplete);
@@ -67,7 +69,9 @@ export function deleteLogReaders(o: Observed): RuleVerdict | undefined {
   return actIfAny('RecoveringQuorum', 'The operator deletes the Pods that have read copied PVCs.', steps);
 }
 
-/** Once the new cluster runs, notes that on the copies. The next backup has them too, and must not recover from them. */
+/**
+ * Once the new cluster runs, notes that on the copies. The next backup has them too, and must not recover from them.
+ */
 export function supersedeCopies(o: Observed): RuleVerdict | undefined {
   const copies = recoverableClaims(o).filter(({ latch }) =>
     earlierClusterIDs(o.cluster).includes(latch.clusterID ?? ''),

@@ -20,7 +20,10 @@ import { hasSuspectData } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-/** Says which members have lost their data, and which only their PVC. A volume can exist without its PVC, for example if its class keeps volumes. */
+/**
+ * Says which members have lost their data, and which only their PVC. A volume can exist without its PVC, for example if
+ * its class keeps volumes.
+ */
 export function describeLostData(members: readonly ObservedMember[]): string {
   if (members.length === 0) return 'no member is left';
   const onVolume = members.filter(({ volumeLeft }) => volumeLeft !== undefined);
@@ -55,7 +58,10 @@ export function describeSurvivingData(o: Observed, { survivors }: SurvivingData)
   return `Data is left on ${formatShortList(all, 2)}. Later writes are lost if only other members had them.`;
 }
 
-/** The status text if no running member has data. It names a PVC that still has some: of a stopped member, or from before the last recovery. */
+/**
+ * The status text if no running member has data. It names a PVC that still has some: of a stopped member, or from
+ * before the last recovery.
+ */
 function describeRemainingData(o: Observed): string {
   const stopped = claimOfAbandonedRecovery(o);
   if (stopped !== undefined)
@@ -89,7 +95,10 @@ export function dataLossAdvice(o: Observed, left: SurvivingData): string {
   );
 }
 
-/** The status sentence on which Secret must have the private key to decrypt the backup of the advised restore. Empty if none is needed. */
+/**
+ * The status sentence on which Secret must have the private key to decrypt the backup of the advised restore. Empty if
+ * none is needed.
+ */
 function privateKeyAdvice(o: Observed): string {
   const secret = advisedRestore(o)?.decryptionSecret;
   return secret === undefined ? '' : `Secret ${secret} must have the private key. `;
@@ -109,7 +118,10 @@ function oldPVCAdvice(o: Observed, left: SurvivingData): string | undefined {
 /** Whether the operator has read all EtcdSnapshots, and knows of nothing to restore. */
 const hasNoKnownBackup = (o: Observed): boolean => o.restore?.lastResort === 'None' && advisedRestore(o) === undefined;
 
-/** The advice if a migrated cluster loses all data before its first snapshot. The source can still have everything up to the takeover. */
+/**
+ * The advice if a migrated cluster loses all data before its first snapshot. The source can still have everything up to
+ * the takeover.
+ */
 function migrationSourceAdvice(o: Observed): string | undefined {
   const { cluster } = o;
   const time = cluster.status?.switch?.takeoverTime;
@@ -124,7 +136,10 @@ function migrationSourceAdvice(o: Observed): string | undefined {
 /** The kubectl command that lists the EtcdSnapshots of the namespace. */
 const listSnapshotsCommand = (o: Observed): string => kubectl(o, `get ${etcdSnapshots.plural}.${group}`);
 
-/** The advice if no data is left. It asks to delete nothing until the operator has read all snapshots, because one can exist. */
+/**
+ * The advice if no data is left. It asks to delete nothing until the operator has read all snapshots, because one can
+ * exist.
+ */
 function snapshotRestoreAdvice(o: Observed, due: number | undefined): string {
   const { storage, recovery } = o.cluster.spec;
   const remove = kubectl(o, `delete ${clusterResourceRef(o)}`);

@@ -6,15 +6,18 @@ import { hash } from '../../../../values/hash.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 
-/** The hash of the backup location of `spec.bootstrap.fromBackup`, if its policy IfPresent lets the cluster start empty when no backup is there. */
+/**
+ * The hash of the backup location of `spec.bootstrap.fromBackup`, if its policy IfPresent lets the cluster start empty
+ * when no backup is there.
+ */
 export const optionalBackupHash = ({ cluster }: Observed): string | undefined =>
   startsFromBackup(cluster.spec) && fromBackupPolicy(cluster.spec) === 'IfPresent'
     ? hash({ ...bootstrapRestoreOf(cluster)?.location })
     : undefined;
 
 /**
- * The restore with which a new cluster must bootstrap. Undefined if it starts empty, also where `status.bootstrap` records that its optional backup does
- * not exist.
+ * The restore with which a new cluster must bootstrap. Undefined if it starts empty, also where `status.bootstrap`
+ * records that its optional backup does not exist.
  */
 export const restoreNeededBy = (o: Observed, { noBackupIn }: Pick<Bootstrap, 'noBackupIn'>): Restore | undefined =>
   noBackupIn !== undefined && noBackupIn === optionalBackupHash(o) ? undefined : bootstrapRestoreOf(o.cluster);

@@ -1,5 +1,6 @@
-// A volume is lost after the old members were stopped, and before the new etcd cluster has an ID. No client Service has reached that cluster, so the
-// operator repeats the work, or abandons it if its source is lost too. It deletes no PVC for that. Pure.
+// A volume is lost after the old members were stopped, and before the new etcd cluster has an ID. No client Service has
+// reached that cluster, so the operator repeats the work, or abandons it if its source is lost too. It deletes no PVC
+// for that. Pure.
 // Danger avoided: the cluster stays without an ID for ever, and an EtcdOperation needs one to restore a backup.
 import { formatShortList } from '../../../../values/sentence.ts';
 import { dataLossReason } from '../../assess/data.ts';
@@ -14,7 +15,10 @@ import { kubectl } from '../commands.ts';
 import { act, actIfAny, stalled, wait, type Held, type RuleVerdict } from '../rule.ts';
 import { explainStuckPods } from '../terminating.ts';
 
-/** Handles a lost volume of the first new member, or of the survivor that it is copied from. Undefined if the data is still there. */
+/**
+ * Handles a lost volume of the first new member, or of the survivor that it is copied from. Undefined if the data is
+ * still there.
+ */
 export function handleLostVolumes(o: Observed, record: Bootstrap): RuleVerdict | undefined {
   const first = o.members.find(({ name }) => name === record.members[0]);
   if (first === undefined) return handleLostSource(o, record, first);
@@ -29,8 +33,9 @@ export function handleLostVolumes(o: Observed, record: Bootstrap): RuleVerdict |
 }
 
 /**
- * Whether the first member has lost a volume that had its data, or was getting it. With a ticket, it can still run on a PVC that is being deleted. Without
- * one, the rule `restore` replaces a pending PVC, and in a quorum recovery also a missing one.
+ * Whether the first member has lost a volume that had its data, or was getting it. With a ticket, it can still run on a
+ * PVC that is being deleted. Without one, the rule `restore` replaces a pending PVC, and in a quorum recovery also a
+ * missing one.
  */
 function hasLostVolume(o: Observed, { survivors }: Bootstrap, m: ObservedMember): boolean {
   const isLost = dataLossReason(o, m) !== undefined;
@@ -39,12 +44,16 @@ function hasLostVolume(o: Observed, { survivors }: Bootstrap, m: ObservedMember)
   return isLost || (m.claim.deleting && m.claim.phase !== 'Pending');
 }
 
-/** Goes on with the other survivors, or abandons the recovery. A restore has no source here: its first member exists from the start. */
+/**
+ * Goes on with the other survivors, or abandons the recovery. A restore has no source here: its first member exists
+ * from the start.
+ */
 function handleLostSource(o: Observed, record: Bootstrap, first: ObservedMember | undefined): RuleVerdict | undefined {
   if (record.survivors === undefined)
     return first === undefined ? abandon('The restored data is lost with its volume.') : undefined;
   const survivors = [...usableSurvivors(o, record)];
-  // Not only the chosen one counts: the length of a log is noted on its PVC, so a PVC that is gone has possibly had the longest.
+  // Not only the chosen one counts: the length of a log is noted on its PVC, so a PVC that is gone has possibly had the
+  // longest.
   const lost = record.survivors.filter((name) => !survivors.includes(name));
   if (lost.length === 0 || !needsSource(first)) return undefined;
   const cause = `The operator can no longer read the data that was left on ${formatShortList(lost)}.`;
@@ -58,7 +67,10 @@ function handleLostSource(o: Observed, record: Bootstrap, first: ObservedMember 
 const abandon = (cause: string): RuleVerdict =>
   act('ReplacingData', `The new cluster does not start. ${cause}`, [{ kind: 'AbandonRecovery' }]);
 
-/** Whether the copy has yet to open the volume of the survivor. A Pod that has it mounted can still finish, and then has the last copy. */
+/**
+ * Whether the copy has yet to open the volume of the survivor. A Pod that has it mounted can still finish, and then has
+ * the last copy.
+ */
 function needsSource(first: ObservedMember | undefined): boolean {
   if (first === undefined) return true;
   const { latch, restorePod } = first;
@@ -67,7 +79,10 @@ function needsSource(first: ObservedMember | undefined): boolean {
   return restorePod.state === 'working' && restorePod.wait?.hasBegun === false;
 }
 
-/** Stalls before the operator deletes a Pod that alone keeps a deleted PVC with what is possibly the last copy. `isLost`: the member's own volume. */
+/**
+ * Stalls before the operator deletes a Pod that alone keeps a deleted PVC with what is possibly the last copy.
+ * `isLost`: the member's own volume.
+ */
 function stallOnLastCopy(o: Observed, record: Bootstrap, m: ObservedMember, isLost: boolean): Held | undefined {
   const endsPod = isLost ? (m.pod ?? m.restorePod) !== undefined : m.restorePod !== undefined && needsSource(m);
   const pvcs = endsPod ? deletedLastCopies(o, record, m) : [];
@@ -83,7 +98,10 @@ function stallOnLastCopy(o: Observed, record: Bootstrap, m: ObservedMember, isLo
   );
 }
 
-/** The PVCs of the source and of the new member that are being deleted. None while all survivors keep their PVCs, because the copy can be repeated. */
+/**
+ * The PVCs of the source and of the new member that are being deleted. None while all survivors keep their PVCs,
+ * because the copy can be repeated.
+ */
 function deletedLastCopies(o: Observed, record: Bootstrap, m: ObservedMember): readonly string[] {
   const source = deletedSourceClaim(o, record);
   const own = m.claim?.deleting === true ? [m.name] : [];
@@ -91,7 +109,10 @@ function deletedLastCopies(o: Observed, record: Bootstrap, m: ObservedMember): r
   return areAllSurvivorsUsable(o, record) ? [] : own;
 }
 
-/** After so many discarded first members, the storage is at fault, and each further attempt would only leave one more PVC. */
+/**
+ * After so many discarded first members, the storage is at fault, and each further attempt would only leave one more
+ * PVC.
+ */
 const maxDiscardedMembers = 3;
 
 /** Stalls if first members lose their volumes again and again. */
@@ -108,8 +129,8 @@ function stallOnRepeatedLoss(o: Observed, m: ObservedMember): Held | undefined {
 }
 
 /**
- * Ends the restore Pod, and gives the member's place in the status to another name and token. The member is then stopped like an old one: its PVC stays,
- * and its ID is never used again.
+ * Ends the restore Pod, and gives the member's place in the status to another name and token. The member is then
+ * stopped like an old one: its PVC stays, and its ID is never used again.
  */
 function discardFirstMember(o: Observed, record: Bootstrap, m: ObservedMember, message: string): RuleVerdict {
   const bootstrap = { ...record, token: o.freshToken, members: [...unusedMemberNames(o, 1)] };

@@ -1,4 +1,5 @@
-// A restore in place to the newest point in time of the cluster's own history. The history was read while the old members could still accept writes.
+// A restore in place to the newest point in time of the cluster's own history. The history was read while the old
+// members could still accept writes.
 // Danger avoided: the writes between that read and the end of the old members are lost. Pure.
 import { clusterPrefix } from '../../../../agent/protocol/names.ts';
 import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
@@ -15,8 +16,8 @@ import { dataLeft } from '../../assess/survivor.ts';
 import type { Observed } from '../../observed/observed.ts';
 
 /**
- * The cluster IDs that this EtcdCluster has had, the current one last, if the restore asks for the newest data in its own folder. Undefined before the
- * first recovery, and if the restore names a snapshot, which chooses one of these IDs.
+ * The cluster IDs that this EtcdCluster has had, the current one last, if the restore asks for the newest data in its
+ * own folder. Undefined before the first recovery, and if the restore names a snapshot, which chooses one of these IDs.
  */
 export function lineageOf(o: Observed, restore: Restore | undefined): readonly string[] | undefined {
   const { clusterID, recoveries = [] } = o.cluster.status ?? {};
@@ -34,14 +35,17 @@ function isOwnFolder(o: Observed, { location }: Restore): boolean {
   return isSameStore(own, destination) && clusterPrefix(own, clusterName(o)) === clusterPrefix(destination, cluster);
 }
 
-/** Whether the restore targets the newest point of this cluster's own continuous backup, which can end before the last recovery. Any other data is final. */
+/**
+ * Whether the restore targets the newest point of this cluster's own continuous backup, which can end before the last
+ * recovery. Any other data is final.
+ */
 export const isRestoreToOwnNewest = (o: Observed, { bootstrap }: RestoreStatus, reached: ReachedStatus): boolean =>
   bootstrap.restore?.target === 'Newest' &&
   (lineageOf(o, bootstrap.restore) ?? [o.cluster.status?.clusterID]).some((id) => id === reached.clusterID);
 
 /**
- * Whether the old members can still commit writes. No store then has the very last write, but the volumes of a quorum do. With the alarm CORRUPT, etcd
- * accepts none.
+ * Whether the old members can still commit writes. No store then has the very last write, but the volumes of a quorum
+ * do. With the alarm CORRUPT, etcd accepts none.
  */
 export function possiblyAcceptsWrites(o: Observed): boolean {
   const hasQuorum = o.membership.known || availableConditionOf(o.cluster.status)?.status === 'Unknown';
@@ -50,7 +54,10 @@ export function possiblyAcceptsWrites(o: Observed): boolean {
   );
 }
 
-/** The time by which the last writes of an unavailable cluster are in its continuous backup. Undefined if the restore read the backup after that time. */
+/**
+ * The time by which the last writes of an unavailable cluster are in its continuous backup. Undefined if the restore
+ * read the backup after that time.
+ */
 export function lastWritesStoredAt({ cluster, now }: Observed, { readTime }: ReachedStatus): number | undefined {
   const { status, lastTransitionTime = '' } = availableConditionOf(cluster.status) ?? {};
   const endedAt = status === 'False' ? parseTimeMs(lastTransitionTime) : now;

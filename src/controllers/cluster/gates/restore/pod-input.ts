@@ -1,4 +1,5 @@
-// What the restore Pod of a member is built from: the request, the spec, and what the status knows of the replaced cluster. Pure.
+// What the restore Pod of a member is built from: the request, the spec, and what the status knows of the replaced
+// cluster. Pure.
 import { takesRevisionFromClock } from '../../../../crd/helpers/from-backup.ts';
 import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
 import { rfc3339 } from '../../../../values/time.ts';
@@ -14,7 +15,10 @@ import type { Bootstrap } from '../../steps/cluster.ts';
 import { isRestoringFromBackup } from './from-backup.ts';
 import { lineageOf } from './newest.ts';
 
-/** All that the restore Pod of the member is built from. Undefined while the operator does not know where the data is, or its own image. */
+/**
+ * All that the restore Pod of the member is built from. Undefined while the operator does not know where the data is,
+ * or its own image.
+ */
 export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMember): RestorePodInput | undefined {
   const { location, program } = o.restore ?? {};
   const { restore, token, version } = record;
@@ -50,8 +54,9 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
 }
 
 /**
- * The replay options that depend on what triggered a restore: the backup interval for `fromBackup`, the creation time of its EtcdOperation, or `orLess`
- * (less data is accepted) for an automatic restore, which happens only where no member has data.
+ * The replay options that depend on what triggered a restore: the backup interval for `fromBackup`, the creation time
+ * of its EtcdOperation, or `orLess` (less data is accepted) for an automatic restore, which happens only where no
+ * member has data.
  */
 function restoreTermsOf(o: Observed): RestoreTerms {
   const { cluster, restoreAsked } = o;

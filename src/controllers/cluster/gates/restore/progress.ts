@@ -14,7 +14,9 @@ const stepTexts = new Map([
   ['finish', 'An agent syncs the data directory to disk.'],
 ]);
 
-/** Adds the current step of a running restore Pod, and the progress that it has logged, to the status texts of a wait. */
+/**
+ * Adds the current step of a running restore Pod, and the progress that it has logged, to the status texts of a wait.
+ */
 export function withRestoreProgress(o: Observed, { uid, step = '' }: RestorePodFacts, held: Held): Held {
   const text = stepTexts.get(step);
   if (text === undefined) return held;

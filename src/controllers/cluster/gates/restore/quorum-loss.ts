@@ -1,4 +1,5 @@
-// After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for that. Pure.
+// After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for
+// that. Pure.
 import { restoreOfOwnBackup } from '../../../../crd/helpers/from-backup.ts';
 import type { EtcdOperationSpec } from '../../../../crd/schema/etcdoperation.ts';
 import { operationNoteFor, type OperationNote } from '../../../../crd/helpers/operation-note.ts';
@@ -22,12 +23,15 @@ import type { Observed } from '../../observed/observed.ts';
 import type { OpenOperationTask } from '../../observed/operation.ts';
 import { createOperationCommand } from '../commands.ts';
 
-/** The decision to recover from a quorum loss: from which survivor, without which members, and by which EtcdOperation, if any. */
+/**
+ * The decision to recover from a quorum loss: from which survivor, without which members, and by which EtcdOperation,
+ * if any.
+ */
 export type RecoveryDecision = RecoveryRequest & OperationNote;
 
 /**
- * The decision to recover quorum, if there is one. A person decides with an EtcdOperation: the last one that can begin. The spec decides only where all
- * other members are lost for good.
+ * The decision to recover quorum, if there is one. A person decides with an EtcdOperation: the last one that can begin.
+ * The spec decides only where all other members are lost for good.
  */
 export function recoveryDecisionOf(o: Observed): RecoveryDecision | undefined {
   const task = acceptedTasks(o, 'RecoverQuorum').findLast((each) => canBeginRecovery(o, each));
@@ -64,7 +68,10 @@ export function autoRecoveryDueAt(o: Observed): number | undefined {
     : parseTimeMs(since) + durationMs(quorumLoss.after);
 }
 
-/** Whether only a person may start the quorum recovery: just a learner or no member is left, running members find no leader, or the data is suspect. */
+/**
+ * Whether only a person may start the quorum recovery: just a learner or no member is left, running members find no
+ * leader, or the data is suspect.
+ */
 const needsManualRecovery = (o: Observed): boolean =>
   o.members.length === 0 || isOnlyLearnerLeft(o) || isLeaderless(o) || isSurvivorDataSuspect(o);
 
@@ -88,7 +95,10 @@ export function isSnapshotRecoveryDue(o: Observed): boolean {
   return lost.length > 0 && survivors.length + away.length === 0 && pvcNewerThanSnapshots(o) === undefined;
 }
 
-/** The name of the PVC that an earlier quorum recovery has left, if no snapshot has newer data. Undefined also until the operator has read the snapshots. */
+/**
+ * The name of the PVC that an earlier quorum recovery has left, if no snapshot has newer data. Undefined also until the
+ * operator has read the snapshots.
+ */
 export function pvcNewerThanSnapshots(o: Observed): string | undefined {
   const { lastResort, isLastResortOld = lastResort === 'None' } = o.restore ?? {};
   return isLastResortOld ? dataLeft(o).oldPVC : undefined;
@@ -99,8 +109,8 @@ export const lastResortSnapshot = ({ restore }: Observed): Restore | undefined =
   restore?.lastResort === 'None' ? undefined : restore?.lastResort;
 
 /**
- * The restore of the last snapshot that the status advises when no member has data. With encryption it names a Secret for the key, which the user can
- * also create afterwards: a failed restore is retried.
+ * The restore of the last snapshot that the status advises when no member has data. With encryption it names a Secret
+ * for the key, which the user can also create afterwards: a failed restore is retried.
  */
 export function advisedRestore(o: Observed): Restore | undefined {
   const restore = lastResortSnapshot(o) ?? restoreOfOwnHistory(o);
@@ -109,13 +119,19 @@ export function advisedRestore(o: Observed): Restore | undefined {
   return { ...restore, decryptionSecret };
 }
 
-/** The restore of the cluster's folder, if no EtcdSnapshot leads to its history. Never automatic: the history can end before the last restore. */
+/**
+ * The restore of the cluster's folder, if no EtcdSnapshot leads to its history. Never automatic: the history can end
+ * before the last restore.
+ */
 const restoreOfOwnHistory = ({ cluster, restore }: Observed): Restore | undefined =>
   restore?.lastResort === 'None' && cluster.status?.backup?.from !== undefined
     ? restoreOfOwnBackup(cluster)
     : undefined;
 
-/** Whether restoring the cluster's last snapshot needs a decryption key: the snapshot is encrypted, or the spec encrypts backups. */
+/**
+ * Whether restoring the cluster's last snapshot needs a decryption key: the snapshot is encrypted, or the spec encrypts
+ * backups.
+ */
 const needsPrivateKey = ({ restore, cluster }: Observed): boolean =>
   restore?.isLastResortEncrypted === true || (cluster.spec.backup?.encryption?.recipients.length ?? 0) > 0;
 

@@ -52,7 +52,9 @@ const logReadingContext = (o: Observed, record: Bootstrap, pvc: string): Restore
   lacks: 'everything',
 });
 
-/** The Pod that reads the last log entry on a member's volume. Undefined while the operator does not know its own image. */
+/**
+ * The Pod that reads the last log entry on a member's volume. Undefined while the operator does not know its own image.
+ */
 export function logReadingPod(o: Observed, { token, version }: Bootstrap, m: ObservedMember): Pod | undefined {
   const program = o.restore?.program;
   const { cluster, settings } = o;

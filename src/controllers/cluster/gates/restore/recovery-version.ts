@@ -1,5 +1,7 @@
-// The etcd version for a recovery from quorum loss. Early patches of 3.4 cannot bump the revision, so a later patch recovers their data.
-// Dangers avoided: clients that watch keys miss changes, or the cluster stays down for an image that nobody has asked for. Pure.
+// The etcd version for a recovery from quorum loss. Early patches of 3.4 cannot bump the revision, so a later patch
+// recovers their data.
+// Dangers avoided: clients that watch keys miss changes, or the cluster stays down for an image that nobody has asked
+// for. Pure.
 import { supportsRevisionJump } from '../../../../etcd/restore.ts';
 import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import { minorOf, minors } from '../../../../etcd/versions.ts';
@@ -15,8 +17,8 @@ import { restorePodInput } from './pod-input.ts';
 import { act, actIfAny, wait, type RuleVerdict } from '../rule.ts';
 
 /**
- * The newest etcd version among the members that a quorum recovery can take data from. During a version change, that version reads the data of each of
- * them.
+ * The newest etcd version among the members that a quorum recovery can take data from. During a version change, that
+ * version reads the data of each of them.
  */
 export const versionOfData = (sources: readonly { readonly latch: Latch }[]): string | undefined =>
   sources
@@ -25,8 +27,8 @@ export const versionOfData = (sources: readonly { readonly latch: Latch }[]): st
     .at(-1);
 
 /**
- * The version that runs the recovery: `own`, that of the data, or a later patch that can bump the revision. An image pinned by its digest is never
- * exchanged.
+ * The version that runs the recovery: `own`, that of the data, or a later patch that can bump the revision. An image
+ * pinned by its digest is never exchanged.
  */
 export function versionToRecover({ cluster: { spec } }: Observed, own: string): string {
   const minor = minorOf(own);
@@ -36,7 +38,10 @@ export function versionToRecover({ cluster: { spec } }: Observed, own: string): 
   return spec.image.digest === undefined ? minors[minor].newest : own;
 }
 
-/** Adjusts the recovery version to the spec and the registry, until the PVC of the first member has its data. Undefined: nothing to do or to report. */
+/**
+ * Adjusts the recovery version to the spec and the registry, until the PVC of the first member has its data. Undefined:
+ * nothing to do or to report.
+ */
 export function reconcileRecoveryVersion(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerdict | undefined {
   const own = versionOfData(o.retained.filter(({ name }) => record.survivors?.includes(name) === true));
   const isEarly = own !== undefined && !supportsRevisionJump(own) && minorOf(own) === minorOf(record.version);
@@ -74,7 +79,10 @@ function reviseRecoveryVersion(
   });
 }
 
-/** Since when the restore Pod cannot pull its etcd image. Not for the Pod of an earlier spec: the next one can have another image, or other pull Secrets. */
+/**
+ * Since when the restore Pod cannot pull its etcd image. Not for the Pod of an earlier spec: the next one can have
+ * another image, or other pull Secrets.
+ */
 function lacksImageSince(o: Observed, record: Bootstrap, m: ObservedMember): number | undefined {
   const pod = m.restorePod;
   const input = restorePodInput(o, record, m);
@@ -89,8 +97,8 @@ const recordRecoveryVersion = (record: Bootstrap, version: string, why: string):
   ]);
 
 /**
- * Records on the PVC with which version the recovered member starts. All patches of a minor run on the same data. So the member starts with the one that
- * the spec names, and no rollout follows the outage.
+ * Records on the PVC with which version the recovered member starts. All patches of a minor run on the same data. So
+ * the member starts with the one that the spec names, and no rollout follows the outage.
  */
 function latchStartVersion(
   { cluster: { spec } }: Observed,

@@ -1,5 +1,5 @@
-// How a PVC gets its first data: of a snapshot, or of an old member after a loss of quorum. Old members can still serve meanwhile. The PVC has a note from its
-// creation on, so no member starts there before the data is complete.
+// How a PVC gets its first data: of a snapshot, or of an old member after a loss of quorum. Old members can still serve
+// meanwhile. The PVC has a note from its creation on, so no member starts there before the data is complete.
 import { annotations } from '../../../../crd/labels.ts';
 import { natureOf, type Reason } from '../../../../crd/reasons.ts';
 import { describeRequestedData } from '../../../../crd/helpers/restored-data.ts';
@@ -30,7 +30,10 @@ import { restoreFailureAdvice } from './advice.ts';
 import { restorePodInput } from './pod-input.ts';
 import { withRestoreProgress } from './progress.ts';
 
-/** What differs between the kinds of restore: how the restored member bootstraps, the status texts, and what other rules must wait for. */
+/**
+ * What differs between the kinds of restore: how the restored member bootstraps, the status texts, and what other rules
+ * must wait for.
+ */
 export interface RestoreContext {
   /** How the restored member starts. */
   readonly record: Bootstrap;
@@ -55,7 +58,10 @@ export interface RestorePodJob {
   readonly notes: (pod: RestorePodFacts) => Latch;
 }
 
-/** Restores the data to the member's PVC with a restore Pod. Undefined when the PVC has the data, and the Pod that restored it is deleted. */
+/**
+ * Restores the data to the member's PVC with a restore Pod. Undefined when the PVC has the data, and the Pod that
+ * restored it is deleted.
+ */
 export const restoreData = (o: Observed, context: RestoreContext, m: ObservedMember): RuleVerdict | undefined =>
   runRestorePodJob(o, context, m, {
     doing: withJumpWarning(`The PVC ${m.name} gets ${describeRestoredData(context.record)}.`, context.record),
@@ -80,8 +86,8 @@ export const restoreData = (o: Observed, context: RestoreContext, m: ObservedMem
   });
 
 /**
- * Whether a member's PVC is restored from an EtcdSnapshot that was since deleted and recreated under the same name. The operator creates the PVC only
- * when the EtcdSnapshot exists, so one that is younger than the PVC is another snapshot.
+ * Whether a member's PVC is restored from an EtcdSnapshot that was since deleted and recreated under the same name. The
+ * operator creates the PVC only when the EtcdSnapshot exists, so one that is younger than the PVC is another snapshot.
  */
 export const isOfDeletedSnapshot = ({ restore }: Observed, m: ObservedMember | undefined): boolean =>
   isCreatedAfter(restore?.snapshotCreatedAt ?? -Infinity, m?.claim?.createdAt ?? Infinity);
@@ -106,7 +112,10 @@ export function runRestorePodJob(
     : withLastError(m, wanted, createRestorePod(context, m, wanted, work));
 }
 
-/** Adds the error of the last failed restore Pod to the status texts while the same restore is retried: its cause is probably still there. */
+/**
+ * Adds the error of the last failed restore Pod to the status texts while the same restore is retried: its cause is
+ * probably still there.
+ */
 function withLastError(
   m: ObservedMember,
   wanted: Pod | undefined,
@@ -161,7 +170,9 @@ const progressReasonOf = (context: RestoreContext): Reason =>
 export const describeRestoredData = ({ survivors, restore }: Bootstrap): string =>
   survivors === undefined ? describeRequestedData(restore) : 'the data that was left';
 
-/** Plans the deletion of a member's restore Pod that has read or restored the data, or a wait until that Pod is gone. */
+/**
+ * Plans the deletion of a member's restore Pod that has read or restored the data, or a wait until that Pod is gone.
+ */
 function deleteFinishedRestorePod(o: Observed, context: RestoreContext, m: ObservedMember): RuleVerdict {
   const message = 'The operator deletes the Pod that has read or restored the data.';
   return (
@@ -220,13 +231,19 @@ const liftRestrictionAdvice =
 const restoreByLocationAdvice = ({ correct }: RestoreContext): string =>
   `${correct} To restore a snapshot without its EtcdSnapshot, set \`source\` to Location.`;
 
-/** Until when a missing snapshot can still be on its way. If a restore in place has its PVC, the snapshot has existed, and was deleted. */
+/**
+ * Until when a missing snapshot can still be on its way. If a restore in place has its PVC, the snapshot has existed,
+ * and was deleted.
+ */
 const missingSnapshotDeadline = ({ successor, restoreAsked, cluster, now }: Observed): number =>
   successor?.claim === undefined
     ? (restoreAsked?.createdAt ?? parseTimeMs(cluster.metadata?.creationTimestamp ?? '')) + creationGraceMs
     : now;
 
-/** Waits briefly for a missing snapshot, then reports it as not found: only time tells a wrong name from an object that is still to be created. */
+/**
+ * Waits briefly for a missing snapshot, then reports it as not found: only time tells a wrong name from an object that
+ * is still to be created.
+ */
 function waitForMissingSnapshot(o: Observed, context: RestoreContext): Held {
   const { snapshotName, scheduleName = '' } = context.record.restore ?? {};
   const missing =
@@ -240,7 +257,10 @@ function waitForMissingSnapshot(o: Observed, context: RestoreContext): Held {
     : cannotRestore(context, 'SnapshotNotFound', missing, { next, action: restoreByLocationAdvice(context) });
 }
 
-/** Holds a restore until its snapshot is complete. Stalls if that needs a person, or the snapshot waits for this very cluster. */
+/**
+ * Holds a restore until its snapshot is complete. Stalls if that needs a person, or the snapshot waits for this very
+ * cluster.
+ */
 function waitForIncompleteSnapshot(
   o: Observed,
   context: RestoreContext,
@@ -269,8 +289,8 @@ export const stallOnUnknownAgentImage = (impact: string, unmet: UnmetNeeds): Hel
   });
 
 /**
- * Waits for the certificates of the new member, without which it gets no Pod. A member without TLS is no alternative: with users in its data, the
- * operator has no access. So the old members are stopped only after this.
+ * Waits for the certificates of the new member, without which it gets no Pod. A member without TLS is no alternative:
+ * with users in its data, the operator has no access. So the old members are stopped only after this.
  */
 export const waitForCertificates = (o: Observed, tls: MemberTLS, impact: string): Held | undefined =>
   hasCertificates(o, tls)
@@ -291,7 +311,10 @@ const createRestorePod = (
 /** How long a failed restore Pod stays, so that users can read its logs. */
 const restoreRetryDelayMs = 60_000;
 
-/** Reports the failure, and deletes the failed Pod after `restoreRetryDelayMs`. Much later if it is the second in a row that ran out of memory. */
+/**
+ * Reports the failure, and deletes the failed Pod after `restoreRetryDelayMs`. Much later if it is the second in a row
+ * that ran out of memory.
+ */
 function retryFailedRestore(
   o: Observed,
   context: RestoreContext,

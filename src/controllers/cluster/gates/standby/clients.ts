@@ -17,8 +17,9 @@ import type { MoveService } from '../../steps/standby/switch.ts';
 import { unmovableServiceObstacle } from './source-objects.ts';
 
 /**
- * The steps that open a standby's running members to clients at a cutover: they get the voter label, and their readiness gates open. The rule `roles`
- * would first ask each member for its connections, but the feeder (replication agent) has just compared all of them.
+ * The steps that open a standby's running members to clients at a cutover: they get the voter label, and their
+ * readiness gates open. The rule `roles` would first ask each member for its connections, but the feeder (replication
+ * agent) has just compared all of them.
  */
 export const admitClients = (o: Observed): readonly Step[] =>
   standbyMembers(o).flatMap((m): Step[] => {
@@ -30,15 +31,18 @@ export const admitClients = (o: Observed): readonly Step[] =>
   });
 
 /**
- * The selector that points a Service of the source at the voters. It omits the cluster's UID: a recreated EtcdCluster has another one, and no `standby`
- * that could mend the selector.
+ * The selector that points a Service of the source at the voters. It omits the cluster's UID: a recreated EtcdCluster
+ * has another one, and no `standby` that could mend the selector.
  */
 export function movedSelector(cluster: ClusterName): Readonly<Record<string, string>> {
   const { [labels.clusterUID]: _, ...lasting } = memberSelector(cluster);
   return { ...lasting, [labels.role]: 'voter' };
 }
 
-/** The steps of a cutover that point the movable Services of the source etcd at the standby's members, and remove their owner reference to an EtcdCluster. */
+/**
+ * The steps of a cutover that point the movable Services of the source etcd at the standby's members, and remove their
+ * owner reference to an EtcdCluster.
+ */
 export function moveServices(o: Observed, how: MoveService['how'] = 'Usual'): readonly Step[] {
   const wanted = movedSelector(clusterName(o));
   const fit = (o.old?.services ?? []).filter((service) => unmovableServiceObstacle(o, service) === undefined);
@@ -55,7 +59,10 @@ export function moveServices(o: Observed, how: MoveService['how'] = 'Usual'): re
 export const recordedSourcePods = ({ old }: Observed, { pods = [] }: SwitchStatus): readonly SourcePod[] =>
   (old?.pods ?? []).filter(({ uid }) => pods.some((noted) => noted.uid === uid));
 
-/** The steps that mark the source as replaced and delete its Pods. Open connections stay at the source members until these end. */
+/**
+ * The steps that mark the source as replaced and delete its Pods. Open connections stay at the source members until
+ * these end.
+ */
 export const stopSource = (o: Observed, note: SwitchStatus): readonly Step[] => [
   ...markSourceReplaced(o),
   ...deleteSourcePods(o, recordedSourcePods(o, note)),
@@ -77,7 +84,10 @@ const deleteSourcePods = (
     .filter((pod) => !pod.deleting && isSafeToDelete(o, pod))
     .map(({ name, uid }): Step => ({ kind: 'DeleteOldPod', name, uid, ...how }));
 
-/** Annotates the source EtcdCluster as replaced. This comes before its Pods go: without them, the operator of the source cannot see the fence. */
+/**
+ * Annotates the source EtcdCluster as replaced. This comes before its Pods go: without them, the operator of the source
+ * cannot see the fence.
+ */
 function markSourceReplaced(o: Observed): readonly Step[] {
   const source = o.old?.cluster;
   // Anybody can run an etcd that claims to be a cluster of another namespace. So there, a person sets the annotation.
@@ -92,8 +102,8 @@ export function replacedByAnnotation(o: Observed): string {
 }
 
 /**
- * Whether no source member answers the feeder, and all recorded Pods are terminating or gone. The Pods count too: DNS can forget the name of a Pod that
- * is not ready, and the feeder then misses it.
+ * Whether no source member answers the feeder, and all recorded Pods are terminating or gone. The Pods count too: DNS
+ * can forget the name of a Pod that is not ready, and the feeder then misses it.
  */
 export const isSourceStopped = (o: Observed, note: SwitchStatus): boolean =>
   o.standby?.state?.answering?.length === 0 && recordedSourcePods(o, note).every(({ deleting }) => deleting);

@@ -37,7 +37,10 @@ export function reconcileFeeder(o: Observed): RuleVerdict | undefined {
   );
 }
 
-/** Whether a standby's feeder (replication agent) must run. After the takeover, it watches the source until the cutover is complete. */
+/**
+ * Whether a standby's feeder (replication agent) must run. After the takeover, it watches the source until the cutover
+ * is complete.
+ */
 export function needsFeeder(o: Observed): boolean {
   const { spec, status } = o.cluster;
   if (spec.standby === undefined) return (o.standby?.pods ?? []).length > 0 && isSwitchUnfinished(status?.switch);
@@ -70,7 +73,9 @@ export function deleteFeederObjects(o: Observed, { pods, secret }: StandbyFacts)
   ];
 }
 
-/** Deletes, with low priority, the Pods, Service and Secret of a feeder (replication agent) that is no longer needed. */
+/**
+ * Deletes, with low priority, the Pods, Service and Secret of a feeder (replication agent) that is no longer needed.
+ */
 function removeFeeder(o: Observed, standby: StandbyFacts): RuleVerdict | undefined {
   const message = 'The operator deletes the feeder, with its Service and its Secret.';
   const doing = actIfAny('DeletingFeeder', message, deleteFeederObjects(o, standby));
@@ -91,7 +96,10 @@ function reconcileFeederSecret(o: Observed, { secret }: StandbyFacts): RuleVerdi
   });
 }
 
-/** The variants of the Pod of the feeder (replication agent) with this sequence number. Undefined without the operator's image or the source's endpoints. */
+/**
+ * The variants of the Pod of the feeder (replication agent) with this sequence number. Undefined without the operator's
+ * image or the source's endpoints.
+ */
 function desiredFeederPods(o: Observed, { program, secret }: StandbyFacts, number: number): PodVariants | undefined {
   const { spec } = o.cluster;
   const endpoints = spec.standby?.endpoints;
@@ -110,12 +118,17 @@ function desiredFeederPods(o: Observed, { program, secret }: StandbyFacts, numbe
   });
 }
 
-/** The size of the source's database as the feeder reports it, or else that of the members. Zero if neither is known. */
+/**
+ * The size of the source's database as the feeder reports it, or else that of the members. Zero if neither is known.
+ */
 const sourceSizeOf = ({ standby, cluster }: Observed): number =>
   standby?.state?.source?.size ??
   Math.max(0, ...(cluster.status?.members ?? []).map(({ dbSize = 0 }) => wholeQuantity(dbSize) ?? 0));
 
-/** Whether this is a standby's first feeder Pod, which was created before the size of the source was known, and has begun no work. */
+/**
+ * Whether this is a standby's first feeder Pod, which was created before the size of the source was known, and has
+ * begun no work.
+ */
 function isFirstAndIdle(o: Observed, { number }: FeederPod): boolean {
   const state = o.standby?.state;
   return number === 1 && state !== undefined && (state.base ?? state.copy) === undefined;
@@ -124,7 +137,10 @@ function isFirstAndIdle(o: Observed, { number }: FeederPod): boolean {
 /** The minimum time between two Pods of a feeder that fails at once. */
 const feederRestartDelayMs = 10_000;
 
-/** The highest sequence number of a standby's feeder Pods so far, from both the status and the Pod: the Pod can be deleted, and the status can be lost. */
+/**
+ * The highest sequence number of a standby's feeder Pods so far, from both the status and the Pod: the Pod can be
+ * deleted, and the status can be lost.
+ */
 const lastFeederNumber = ({ cluster }: Observed, pod: FeederPod | undefined): number =>
   Math.max(cluster.status?.standby?.feeder ?? 0, pod?.number ?? 0);
 
@@ -145,14 +161,14 @@ function reconcileFeederPod(o: Observed, standby: StandbyFacts): RuleVerdict | u
 }
 
 /**
- * The age from which a feeder (replication agent) that runs out of memory is replaced without a back-off: its limit was enough for the initial snapshot,
- * and for the usual writes.
+ * The age from which a feeder (replication agent) that runs out of memory is replaced without a back-off: its limit was
+ * enough for the initial snapshot, and for the usual writes.
  */
 const provenFeederAgeMs = 3 * 3_600_000;
 
 /**
- * Stalls for a back-off before it replaces a feeder (replication agent) that ran out of memory within its first hours. Never during a cutover: only a
- * feeder lifts the write fence of the source.
+ * Stalls for a back-off before it replaces a feeder (replication agent) that ran out of memory within its first hours.
+ * Never during a cutover: only a feeder lifts the write fence of the source.
  */
 function stallOnOutOfMemory(o: Observed, pod: FeederPod | undefined, wanted: PodVariants): RuleVerdict | undefined {
   if (pod?.outOfMemory === undefined || pod.deleting || hasOpenSwitch(o)) return undefined;
@@ -182,8 +198,8 @@ function waitBeforeFeederRestart(o: Observed, pod: FeederPod | undefined): RuleV
 }
 
 /**
- * Why the feeder Pod is replaced, as the start of a message; undefined if it stays. The next feeder has higher terms, so the members ignore one that
- * still runs on a dead node.
+ * Why the feeder Pod is replaced, as the start of a message; undefined if it stays. The next feeder has higher terms,
+ * so the members ignore one that still runs on a dead node.
  */
 function feederReplacementCause(o: Observed, pod: FeederPod, wanted: PodVariants): string | undefined {
   if (pod.deleting) return '';
@@ -202,8 +218,9 @@ function outdatedFeederCause(o: Observed, pod: FeederPod, wanted: PodVariants): 
 }
 
 /**
- * Whether the feeder (replication agent) works, and has what its successor would lack: the snapshot that the members are restored from, the writes since, or
- * the connection to a fenced source. So another image, as after an upgrade of the operator, waits.
+ * Whether the feeder (replication agent) works, and has what its successor would lack: the snapshot that the members
+ * are restored from, the writes since, or the connection to a fenced source. So another image, as after an upgrade of
+ * the operator, waits.
  */
 function isFeederIrreplaceable(o: Observed): boolean {
   const state = o.standby?.state;
@@ -227,8 +244,8 @@ function hasUnreplicatedData({ base, trouble }: FeederState, delayMs = Infinity)
 const maxCaughtUpLagMs = 10_000;
 
 /**
- * Whether a standby's source runs an etcd version that panics on the AuthStatus RPC. A feeder (replication agent) of an earlier release crashes such a
- * source as soon as one of its members is upgraded to 3.5.
+ * Whether a standby's source runs an etcd version that panics on the AuthStatus RPC. A feeder (replication agent) of an
+ * earlier release crashes such a source as soon as one of its members is upgraded to 3.5.
  */
 const sourcePanicsOnAuthStatus = ({ source }: FeederState): boolean =>
   source !== undefined && panicsOnAuthStatus(source.version);
@@ -252,7 +269,10 @@ const feederAnswerTimeoutMs = 60_000;
 /** How long a feeder that accepts connections can fail to answer before it counts as hung. */
 const busyFeederTimeoutMs = 600_000;
 
-/** Whether a feeder (replication agent) that does not answer in time counts as busy, not hung. Never during a cutover, which cannot wait for it. */
+/**
+ * Whether a feeder (replication agent) that does not answer in time counts as busy, not hung. Never during a cutover,
+ * which cannot wait for it.
+ */
 const isFeederOnlyBusy = (o: Observed): boolean =>
   o.standby?.isBusy === true && !isSwitching(o) && o.now - feederSilentSince(o) < busyFeederTimeoutMs;
 

@@ -1,4 +1,5 @@
-// Lifts a fence that reaches the source after its switch was rolled back: from a feeder that was frozen, or in a call that was delayed. Pure.
+// Lifts a fence that reaches the source after its switch was rolled back: from a feeder that was frozen, or in a call
+// that was delayed. Pure.
 // Danger avoided: neither cluster accepts writes, and no switch is at work.
 import type { SourceState } from '../../../../agent/protocol/feed-task.ts';
 import { isAttemptAlarm, isFenceAlarm } from '../../../../etcd/fence-alarms.ts';
@@ -11,8 +12,8 @@ import { actIfAny, withLowPriority, type RuleVerdict } from '../rule.ts';
 import { endFenceCommands } from './switch-waits.ts';
 
 /**
- * Orders the feeder to lift a write fence that the source has after a cutover was rolled back, only while no switch is open.
- * The order names the alarms that were observed then, so it cannot lift the fence of a later attempt.
+ * Orders the feeder to lift a write fence that the source has after a cutover was rolled back, only while no switch is
+ * open. The order names the alarms that were observed then, so it cannot lift the fence of a later attempt.
  */
 export function endLateFence(o: Observed): RuleVerdict | undefined {
   const clusterID = latchedClusterID(o);
@@ -33,7 +34,10 @@ export function endLateFence(o: Observed): RuleVerdict | undefined {
 const wasSwitchRolledBack = (o: Observed): boolean =>
   isStandbyCluster(o) && o.cluster.status?.switch?.cause !== undefined;
 
-/** The age from which the reported state of the source is stale. The feeder polls once a second, and keeps the last answer of a source that is gone. */
+/**
+ * The age from which the reported state of the source is stale. The feeder polls once a second, and keeps the last
+ * answer of a source that is gone.
+ */
 const maxSourceStateAgeMs = 5_000;
 
 /** The state of the source as the feeder reports it, unless it is stale. */

@@ -1,4 +1,5 @@
-// The preflight checks of a switch, each with its remedy. The condition ReadyToSwitch lists all obstacles, and a switch begins only without any.
+// The preflight checks of a switch, each with its remedy. The condition ReadyToSwitch lists all obstacles, and a switch
+// begins only without any.
 import type { FeederState, SourceState } from '../../../../agent/protocol/feed-task.ts';
 import { fenceRolePrefix } from '../../../../etcd/auth.ts';
 import { checksRightsWhileCorruptFrom } from '../../../../etcd/vulnerabilities.ts';
@@ -36,7 +37,9 @@ import { raiseQuotaAdvice } from './source.ts';
 import { strandedClientNotes } from './stranded-clients.ts';
 import { formatBytes } from '../../../../values/quantity.ts';
 
-/** All that prevents the cutover to a standby now. What the user must change comes first, and what ends by itself last. */
+/**
+ * All that prevents the cutover to a standby now. What the user must change comes first, and what ends by itself last.
+ */
 export function switchObstaclesOf(o: Observed): readonly ReadyToSwitchObstacle[] {
   const { state } = o.standby ?? {};
   const source = state?.source;
@@ -78,7 +81,10 @@ export const switchInterruptions = (o: Observed): readonly ReadyToSwitchObstacle
   ...obstacleIf(specProblems(o).length > 0, 'InvalidSpec', 'The spec is invalid.', 'The condition Stalled says why.'),
 ];
 
-/** Converts what a feeder (replication agent) reports, why it has halted and its current error, to obstacles to a cutover. */
+/**
+ * Converts what a feeder (replication agent) reports, why it has halted and its current error, to obstacles to a
+ * cutover.
+ */
 const feederErrorObstacles = (state: FeederState | undefined): readonly ReadyToSwitchObstacle[] =>
   [state?.halt, state?.trouble]
     .filter((each) => each !== undefined)
@@ -87,7 +93,10 @@ const feederErrorObstacles = (state: FeederState | undefined): readonly ReadyToS
 /** Whether the switch moves Services of the source, and so their clients. */
 const movesClients = ({ cluster: { spec } }: Observed): boolean => (spec.standby?.services ?? []).length > 0;
 
-/** Checks that the members serve the source's scheme, http or https, now and after the next rollout. Clients behind a Service that moves keep their URL. */
+/**
+ * Checks that the members serve the source's scheme, http or https, now and after the next rollout. Clients behind a
+ * Service that moves keep their URL.
+ */
 function urlSchemeObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
   const { spec } = o.cluster;
   if (!movesClients(o)) return [];
@@ -174,7 +183,10 @@ function authObstacles(o: Observed, { hasAuth }: SourceState): readonly ReadyToS
       );
 }
 
-/** The Secret of root's password after the takeover (`wanted`), and the only one that is known to be right, because the feeder logs in with it (`proven`). */
+/**
+ * The Secret of root's password after the takeover (`wanted`), and the only one that is known to be right, because the
+ * feeder logs in with it (`proven`).
+ */
 function rootPasswordSecrets({ cluster: { spec }, standby }: Observed) {
   const { username, passwordSecret } = spec.standby?.endpoints ?? {};
   const { enabled, rootPasswordSecret } = spec.auth ?? {};
@@ -207,8 +219,8 @@ function unverifiedPasswordNotes(o: Observed): readonly string[] {
 }
 
 /**
- * The most replication lag with which a switch begins: the members must catch up while the source accepts no writes. The feeder polls the source once a
- * second.
+ * The most replication lag with which a switch begins: the members must catch up while the source accepts no writes.
+ * The feeder polls the source once a second.
  */
 const maxSwitchLagMs = 3_000;
 
@@ -223,7 +235,10 @@ function describeComparison(equalBytes = 0): string {
     : `The comparison with the source is not complete yet: the first ${formatBytes(shown)} are equal.`;
 }
 
-/** The obstacles to a cutover in the standby's members: they lag behind the source, their data was not compared with it, or they are unready or outdated. */
+/**
+ * The obstacles to a cutover in the standby's members: they lag behind the source, their data was not compared with it,
+ * or they are unready or outdated.
+ */
 function replicationObstacles(o: Observed, state: FeederState | undefined): readonly ReadyToSwitchObstacle[] {
   const wait = 'Wait: status.plan says what the operator does.';
   const { compared, equalBytes, hasUsers } = replicationStateOf(o) ?? {};
@@ -259,8 +274,9 @@ const isSourceChecked = (state: FeederState | undefined): boolean =>
   state?.source?.findings !== undefined && (state.answering ?? []).length > 0;
 
 /**
- * Whether all members of a standby have started, cannot start on an empty disk any more, have the corruption check at boot that the spec asks for, and
- * run the current spec. Otherwise the operator would restart members right after the takeover, or keep clients away from them.
+ * Whether all members of a standby have started, cannot start on an empty disk any more, have the corruption check at
+ * boot that the spec asks for, and run the current spec. Otherwise the operator would restart members right after the
+ * takeover, or keep clients away from them.
  */
 function areMembersUpToDate(o: Observed): boolean {
   const { size, version } = o.cluster.spec;
@@ -291,8 +307,8 @@ const uncheckedNotes = {
 } as const;
 
 /**
- * A note if the feeder reaches the source at only one URL, possibly a load balancer. No obstacle: the feeder keeps its connection, and an address does
- * not tell whether a health check is behind it.
+ * A note if the feeder reaches the source at only one URL, possibly a load balancer. No obstacle: the feeder keeps its
+ * connection, and an address does not tell whether a health check is behind it.
  */
 function singleAddressNotes(o: Observed): readonly string[] {
   const [url, ...others] = new Set((o.standby?.state?.answering ?? []).map((each) => each.url));
@@ -320,8 +336,8 @@ function fencedSnapshotNotes({ standby }: Observed): readonly string[] {
 }
 
 /**
- * A note if the source protects its data with users or TLS, and the standby has no peer TLS. The members and the votes of the feeder then accept raft
- * messages from anybody.
+ * A note if the source protects its data with users or TLS, and the standby has no peer TLS. The members and the votes
+ * of the feeder then accept raft messages from anybody.
  */
 function openPeerPortNotes({ cluster: { spec }, standby }: Observed): readonly string[] {
   const hasTLS = spec.standby?.endpoints?.urls.some((url) => url.startsWith('https:')) === true;
@@ -331,7 +347,10 @@ function openPeerPortNotes({ cluster: { spec }, standby }: Observed): readonly s
   ];
 }
 
-/** Notes on what the user must do by hand around a cutover, such as stopping source Pods without a PVC. None of it blocks the switch. */
+/**
+ * Notes on what the user must do by hand around a cutover, such as stopping source Pods without a PVC. None of it
+ * blocks the switch.
+ */
 export function manualSwitchTasks(o: Observed): readonly string[] {
   const kept = answeringSourcePods(o).filter(({ hasPVC }) => !hasPVC);
   const elsewhere = externalSourceAddresses(o);

@@ -1,4 +1,5 @@
-// Preflight checks of the Services, the Pods and the EtcdCluster of a source before a switch, each with its remedy. Pure.
+// Preflight checks of the Services, the Pods and the EtcdCluster of a source before a switch, each with its remedy.
+// Pure.
 import { etcdClusters, group } from '../../../../crd/kinds.ts';
 import { annotations } from '../../../../crd/labels.ts';
 import { isObjectName } from '../../../../crd/schema/patterns.ts';
@@ -78,8 +79,8 @@ const unrecordedPodsBehind = ({ old, cluster }: Observed, service: string): read
   );
 
 /**
- * Checks that the Services select only Pods that answer as the source. Others belong to another application, or are source members that the feeder does
- * not find, and whose end nobody would see.
+ * Checks that the Services select only Pods that answer as the source. Others belong to another application, or are
+ * source members that the feeder does not find, and whose end nobody would see.
  */
 export function unknownPodObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
   if (sourceAddresses(o).length === 0) return [];
@@ -114,8 +115,8 @@ export function preStopHookNotes(o: Observed): readonly string[] {
 export const formatPodNames = (pods: readonly SourcePod[]): string => formatShortList(pods.map(({ name }) => name));
 
 /**
- * An obstacle to a cutover if the source is an EtcdCluster that is not paused. Earlier operators take the write fence for a false alarm, and end it.
- * Each operator creates deleted Pods again.
+ * An obstacle to a cutover if the source is an EtcdCluster that is not paused. Earlier operators take the write fence
+ * for a false alarm, and end it. Each operator creates deleted Pods again.
  */
 export function unpausedSourceObstacles({ old }: Observed): readonly ReadyToSwitchObstacle[] {
   if (old?.cluster === undefined || old.cluster.isPaused) return [];
@@ -141,15 +142,15 @@ export const activeOwnerRefs = (o: Observed, pods: readonly SourcePod[]): readon
 ];
 
 /**
- * Whether the owner is safe to put in a command. Kubernetes accepts any text as the kind and the name of an owner. Other text than this can be an option
- * of kubectl, or a second command.
+ * Whether the owner is safe to put in a command. Kubernetes accepts any text as the kind and the name of an owner.
+ * Other text than this can be an option of kubectl, or a second command.
  */
 const isValidOwnerRef = (owner: string): boolean =>
   /^[^/]+\/[^/]+$/.test(owner) && owner.split('/').every(isObjectName);
 
 /**
- * The command that deletes these owners and orphans their Pods. It includes the Deployment of a ReplicaSet, which would create that again. Their names
- * differ by the hash of the template.
+ * The command that deletes these owners and orphans their Pods. It includes the Deployment of a ReplicaSet, which would
+ * create that again. Their names differ by the hash of the template.
  */
 function orphanCommand(o: Observed, owners: readonly string[]): string {
   const deployments = owners.flatMap((owner) => /^replicaset(\/.+)-[a-z0-9]+$/.exec(owner)?.[1] ?? []);
@@ -157,7 +158,10 @@ function orphanCommand(o: Observed, owners: readonly string[]): string {
   return kubectl(o, `delete ${all.join(' ')} --cascade=orphan`);
 }
 
-/** Checks that no owner would create the deleted source Pods again. The operator never deletes a Pod without a PVC, so its owner is no obstacle. */
+/**
+ * Checks that no owner would create the deleted source Pods again. The operator never deletes a Pod without a PVC, so
+ * its owner is no obstacle.
+ */
 export function ownedPodObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
   const isSourceCluster = ({ owner }: SourcePod) =>
     owner !== undefined && isEtcdClusterOwner(owner) && owner.uid === o.old?.cluster?.uid;

@@ -1,5 +1,6 @@
 // What keeps a standby from following its source, with the field that corrects it. Pure.
-// Danger avoided: the source was replaced or went back in time, and the standby, which possibly has the last copy of the data, follows it there.
+// Danger avoided: the source was replaced or went back in time, and the standby, which possibly has the last copy of
+// the data, follows it there.
 import type { ManualHaltCause, FeederErrorCause, SourceState } from '../../../../agent/protocol/feed-task.ts';
 import { labels } from '../../../../crd/labels.ts';
 import { volumeForQuota } from '../../../../etcd/arguments.ts';
@@ -63,7 +64,9 @@ const transientErrors: readonly FeederErrorCause[] = [
   'MembersUnreachable',
 ];
 
-/** How long replication may be interrupted before the plan stalls. A start and a hash of etcd read its whole database. */
+/**
+ * How long replication may be interrupted before the plan stalls. A start and a hash of etcd read its whole database.
+ */
 const transientErrorTimeoutMs = (o: Observed): number => 300_000 + sourceReadAllowanceMs(o);
 
 /** The extra time allowed for work that reads all data of a standby's source, by its database size. */
@@ -88,15 +91,18 @@ export const waitForReplication = (o: Observed, message: string, details: Pick<H
     : stalled('CannotFollow', message, details);
 
 /**
- * The time from which interrupted replication is measured, which is the latest of: when the standby was last current, when it was bootstrapped, and when its
- * feeder was created.
+ * The time from which interrupted replication is measured, which is the latest of: when the standby was last current,
+ * when it was bootstrapped, and when its feeder was created.
  */
 function lastGoodAt({ cluster: { status }, standby }: Observed): number {
   const times = [status?.standby?.currentTime, status?.bootstrap?.startTime].flatMap((time) => time ?? []);
   return Math.max(standby?.pods[0]?.createdAt ?? 0, ...times.map(parseTimeMs));
 }
 
-/** Why a standby cannot take its base snapshot now: the source does not answer, is unfit, or does not continue what the PVCs have. */
+/**
+ * Why a standby cannot take its base snapshot now: the source does not answer, is unfit, or does not continue what the
+ * PVCs have.
+ */
 export function waitForUsableSource(o: Observed): Held | undefined {
   const { source, trouble } = o.standby?.state ?? {};
   if (trouble !== undefined && !['MembersUnreachable', 'CopyNeedsTLS'].includes(trouble.cause))
@@ -132,15 +138,15 @@ const manualHaltCauses: readonly string[] = [
 ] satisfies ManualHaltCause[];
 
 /**
- * Whether a standby's feeder (replication agent) has halted for a cause that only a person can resolve: the source is another cluster, or went back in
- * time.
+ * Whether a standby's feeder (replication agent) has halted for a cause that only a person can resolve: the source is
+ * another cluster, or went back in time.
  */
 export const isHaltedForPerson = ({ standby }: Observed): boolean =>
   manualHaltCauses.includes(standby?.state?.halt?.cause ?? '');
 
 /**
- * Stalls a standby whose feeder (replication agent) has halted because the source is another cluster, or went back in time. Not without data on a PVC:
- * nothing can be lost then.
+ * Stalls a standby whose feeder (replication agent) has halted because the source is another cluster, or went back in
+ * time. Not without data on a PVC: nothing can be lost then.
  */
 export const stallIfSourceChanged = (o: Observed): Held | undefined =>
   isHaltedForPerson(o) && highestKeptPosition(o) !== undefined
@@ -154,7 +160,10 @@ const stallOnChangedSource = (o: Observed, why: string): Held =>
     action: `Check ${endpointsField('urls')}. Only to give up the data of the standby, run ${kubectl(o, `delete pvc -l ${labels.cluster}=${clusterName(o).name}`)}.`,
   });
 
-/** Stalls if the version, authentication or size of the source does not fit the spec. The restore would fail, after a snapshot of the source. */
+/**
+ * Stalls if the version, authentication or size of the source does not fit the spec. The restore would fail, after a
+ * snapshot of the source.
+ */
 function stallIfSourceUnfit(o: Observed, { version, size, hasAuth }: SourceState): Held | undefined {
   const { spec, status } = o.cluster;
   const own = spec.version ?? status?.bootstrap?.version ?? o.settings.defaultVersion;

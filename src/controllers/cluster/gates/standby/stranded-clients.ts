@@ -1,4 +1,5 @@
-// Notes on the clients that a switch would cut off. None blocks it: only the user knows whether a name is still in use. Pure.
+// Notes on the clients that a switch would cut off. None blocks it: only the user knows whether a name is still in use.
+// Pure.
 import { formatShortList, quoteIfUnusual, withFullStop } from '../../../../values/sentence.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { isPodName } from '../../observed/standby/pod-names.ts';
@@ -24,7 +25,10 @@ function networkPolicyNotes({ cluster }: Observed): readonly string[] {
 /** The most names that a note about clients left behind by a cutover lists. */
 const maxListed = 8;
 
-/** Notes on clients that use the DNS names of the source's Pods, which a cutover cuts off, or on a failed search for them. */
+/**
+ * Notes on clients that use the DNS names of the source's Pods, which a cutover cuts off, or on a failed search for
+ * them.
+ */
 function podNameNotes({ old }: Observed): readonly string[] {
   const { users = [], services = [], failure } = old?.podNames ?? {};
   return [
@@ -68,7 +72,10 @@ const serviceNotes = ({ old }: Observed): readonly string[] => [
     .map(({ name }) => `If you have made EndpointSlices for Service ${name}, delete them right after the takeover.`),
 ];
 
-/** A note that a cutover can cut off EtcdUsers of other namespaces: after the takeover, they keep only what this cluster delegates to them. */
+/**
+ * A note that a cutover can cut off EtcdUsers of other namespaces: after the takeover, they keep only what this cluster
+ * delegates to them.
+ */
 function tenantNotes({ old, cluster, standby }: Observed): readonly string[] {
   const source = old?.cluster;
   if (source === undefined) return [];

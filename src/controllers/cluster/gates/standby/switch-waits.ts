@@ -1,4 +1,5 @@
-// What a switch waits for. Each of these waits holds back a deletion and a pause, and lets the other rules keep the feeder and the members. Pure.
+// What a switch waits for. Each of these waits holds back a deletion and a pause, and lets the other rules keep the
+// feeder and the members. Pure.
 import { etcdClusters, group } from '../../../../crd/kinds.ts';
 import { annotations, labels, switchFinalizer } from '../../../../crd/labels.ts';
 import { fenceRolePrefix } from '../../../../etcd/auth.ts';
@@ -51,8 +52,8 @@ function feederProgressMessage({ standby }: Observed): string {
 const switchStallAfterMs = 20_000;
 
 /**
- * Waits for the feeder to lift the fence of a failed switch. The operator never connects to the source. So without a feeder, only a person can end the
- * fence.
+ * Waits for the feeder to lift the fence of a failed switch. The operator never connects to the source. So without a
+ * feeder, only a person can end the fence.
  */
 export function waitForSwitchRollback(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'The switch has failed, and the source possibly still accepts no writes.';
@@ -68,7 +69,10 @@ export function waitForSwitchRollback(o: Observed, { startTime }: SwitchStatus):
 export const endFenceCommands = (o: Observed): string =>
   `\`etcdctl alarm disarm\` and \`etcdctl role delete ${shellQuote(`${fenceRolePrefix}${latchedClusterID(o) ?? ''}`)}\``;
 
-/** Waits during a cutover until the standby's members have taken over from the source. Stalls if members are still unavailable after `switchStallAfterMs`. */
+/**
+ * Waits during a cutover until the standby's members have taken over from the source. Stalls if members are still
+ * unavailable after `switchStallAfterMs`.
+ */
 export function waitForTakeover(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'No cluster accepts writes until the members have taken over.';
   const away = o.now - parseTimeMs(startTime) < switchStallAfterMs ? [] : unavailableStandbyMembers(o);
@@ -88,7 +92,10 @@ function unavailableMembersAdvice(o: Observed, away: readonly ObservedMember[]):
     : first;
 }
 
-/** How long after the takeover the source may still answer. Deleted Pods end after a second, and the feeder polls once a second. */
+/**
+ * How long after the takeover the source may still answer. Deleted Pods end after a second, and the feeder polls once a
+ * second.
+ */
 const sourceShutdownTimeoutMs = 15_000;
 
 /** Waits after the takeover until the source no longer answers. A pause or deletion waits too. */
@@ -126,8 +133,8 @@ function sourceShutdownVerdict(o: Observed, note: SwitchStatus): Held {
 }
 
 /**
- * Tells the user how to stop the source members that the operator cannot stop. The annotation comes first: without members, nothing else tells an
- * EtcdCluster and its history of the takeover.
+ * Tells the user how to stop the source members that the operator cannot stop. The annotation comes first: without
+ * members, nothing else tells an EtcdCluster and its history of the takeover.
  */
 function stopSourceAdvice(o: Observed): string {
   if (o.old?.cluster === undefined) {

@@ -1,5 +1,5 @@
-// Members lose their data in the phase TakingOver. A majority goes on without them. With less, the members possibly have taken over and accepted
-// writes, so the operator neither promotes the rest nor ends the fence. Pure.
+// Members lose their data in the phase TakingOver. A majority goes on without them. With less, the members possibly
+// have taken over and accepted writes, so the operator neither promotes the rest nor ends the fence. Pure.
 // Why: docs/decisions/0035-the-switch.md
 import { labels, switchFinalizer } from '../../../../crd/labels.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
@@ -17,8 +17,9 @@ import { act, actIfAny, stalled, type RuleVerdict } from '../rule.ts';
 import { endFenceCommands } from './switch-waits.ts';
 
 /**
- * Handles standby members that lose their data during a cutover: replaces the feeder (replication agent) that waits for them. Without a majority,
- * records the takeover as done if clients can have connected, or else stalls. Undefined if the takeover can go on.
+ * Handles standby members that lose their data during a cutover: replaces the feeder (replication agent) that waits for
+ * them. Without a majority, records the takeover as done if clients can have connected, or else stalls. Undefined if
+ * the takeover can go on.
  */
 export function handleTakeoverLosses(o: Observed, note: SwitchStatus): RuleVerdict | undefined {
   const lost = lostStandbyMemberNames(o);
@@ -45,8 +46,8 @@ const hasClients = (o: Observed): boolean =>
   (o.old?.services ?? []).some(({ selector }) => selector[labels.cluster] === clusterName(o).name);
 
 /**
- * Records the takeover as done, because the source lacks the writes of clients that reached the members. The rules for quorum loss know what is left of
- * them.
+ * Records the takeover as done, because the source lacks the writes of clients that reached the members. The rules for
+ * quorum loss know what is left of them.
  */
 const recordTakenOver = (o: Observed, note: SwitchStatus, what: string): RuleVerdict =>
   act('TakingOver', `The members had taken over, and now ${what}.`, [

@@ -1,4 +1,5 @@
-// Reads the EtcdUsers of a cluster, and what etcd has of them. A read that fails is no error: a repair must not depend on it.
+// Reads the EtcdUsers of a cluster, and what etcd has of them. A read that fails is no error: a repair must not depend
+// on it.
 import { usernamesOf } from '../../../../crd/helpers/accounts.ts';
 import { claimedUIDOf } from '../../../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../../../crd/schema/etcduser.ts';
@@ -35,8 +36,8 @@ import {
 import type { ObservationContext, Sources } from '../sources.ts';
 
 /**
- * Reads the EtcdUsers of a cluster, their accounts in etcd, and the ConfigMap that records their grants. Undefined for a cluster that has nothing to do
- * with EtcdUsers.
+ * Reads the EtcdUsers of a cluster, their accounts in etcd, and the ConfigMap that records their grants. Undefined for
+ * a cluster that has nothing to do with EtcdUsers.
  */
 export async function observeGrants(
   sources: Sources,
@@ -45,7 +46,8 @@ export async function observeGrants(
   remembered: ObservationContext,
 ): Promise<GrantFacts | undefined> {
   const { last } = remembered;
-  // The watches report each change in Kubernetes, and everything else is read again as often as the state of authentication.
+  // The watches report each change in Kubernetes, and everything else is read again as often as the state of
+  // authentication.
   if (remembered.reads !== undefined && o.auth === last?.auth) return last?.grants;
   const notes = findStoredGrants(o.cluster.metadata?.name ?? '', configMaps);
   if (!involvesEtcdUsers(o, notes, remembered)) return undefined;
@@ -74,7 +76,10 @@ async function withAccounts(
   return withTerminatingUsers(sources.kube, o, { ...known, found });
 }
 
-/** The EtcdUsers of the last observation, if still valid. The list has the EtcdUsers of all clusters, so each cluster requests it only after a change. */
+/**
+ * The EtcdUsers of the last observation, if still valid. The list has the EtcdUsers of all clusters, so each cluster
+ * requests it only after a change.
+ */
 function cachedUserList(sources: Sources, { reads, last }: ObservationContext): ListedUsers | undefined {
   if (reads === undefined || last?.grants === undefined) return undefined;
   const { users, listed, skipped, migrated } = last.grants;
@@ -89,7 +94,10 @@ function cachedUserList(sources: Sources, { reads, last }: ObservationContext): 
 const knownTerminatingUsers = ({ users }: ListedUsers, last: AccountInputs | undefined): readonly string[] =>
   (last?.grants?.ending ?? []).filter((uid) => users.some((user) => user.uid === uid));
 
-/** Whether EtcdUsers have to be read for this cluster: one names it, or etcd or the grants ConfigMap has traces of their accounts. */
+/**
+ * Whether EtcdUsers have to be read for this cluster: one names it, or etcd or the grants ConfigMap has traces of their
+ * accounts.
+ */
 const involvesEtcdUsers = (
   o: AccountInputs,
   notes: GrantFacts['notes'],
@@ -150,7 +158,9 @@ async function listUsers(
   };
 }
 
-/** Reads the state of the Secret from which the passwords of EtcdUsers are derived. Only if an account has a password. */
+/**
+ * Reads the state of the Secret from which the passwords of EtcdUsers are derived. Only if an account has a password.
+ */
 async function readSeed(kube: Kube, o: AccountInputs): Promise<GrantFacts['seed']> {
   if (!accountsOf(o).some(({ login }) => login === 'Password')) return undefined;
   const { namespace = '', name = '' } = o.cluster.metadata ?? {};
@@ -181,8 +191,8 @@ function settledAccounts(o: AccountInputs, last: AccountInputs | undefined): Gra
 const readBatchSize = 32;
 
 /**
- * Reads accounts from etcd in batches, except unchanged cached ones. No change follows from an old answer: the operator reads each account again that it
- * would change.
+ * Reads accounts from etcd in batches, except unchanged cached ones. No change follows from an old answer: the operator
+ * reads each account again that it would change.
  */
 async function readAccounts({ etcd, now }: Sources, via: Endpoint, o: AccountInputs): Promise<GrantFacts['found']> {
   const found: Record<string, FoundAccount> = {};
@@ -208,8 +218,8 @@ const isEntryOf = (account: KnownAccount) => (entry: AuthEntry) =>
   'user' in entry ? usernamesOf(account).includes(entry.user) : 'role' in entry && entry.role === account.role;
 
 /**
- * Reads the namespaces of EtcdUsers that are about to gain access, and adds which of these users are in a terminating one. If a read fails, drops the
- * etcd accounts of those users from the facts, so that they count as unknown.
+ * Reads the namespaces of EtcdUsers that are about to gain access, and adds which of these users are in a terminating
+ * one. If a read fails, drops the etcd accounts of those users from the facts, so that they count as unknown.
  */
 async function withTerminatingUsers(kube: Kube, o: AccountInputs, grants: GrantFacts): Promise<GrantFacts> {
   const getting = planAccountWork({ ...o, grants })

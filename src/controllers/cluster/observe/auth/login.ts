@@ -1,4 +1,5 @@
-// Reads which version of the operator's password its Secret has. A cluster with client certificates has no such Secret, and is not asked.
+// Reads which version of the operator's password its Secret has. A cluster with client certificates has no such Secret,
+// and is not asked.
 import { tlsNames } from '../../../../crd/tls-names.ts';
 import { orAbsent } from '../../../../kube/absent.ts';
 import { secretKind } from '../../../../kube/objects.ts';

@@ -9,7 +9,10 @@ import type { Sources } from '../sources.ts';
 /** The least time between two reads of the logs of restore Pods. */
 const restoreLogReadIntervalMs = 2_000;
 
-/** The progress of the running restore Pods. A kubelet that does not answer delays the reconcile, so a slow read is repeated rarely. */
+/**
+ * The progress of the running restore Pods. A kubelet that does not answer delays the reconcile, so a slow read is
+ * repeated rarely.
+ */
 export async function observeRestoreProgress(
   { kube, now }: Sources,
   pods: readonly Pod[],

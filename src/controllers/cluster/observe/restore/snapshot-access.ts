@@ -1,4 +1,5 @@
-// Chooses the destination and the Secrets with which a restore reads the data of an EtcdSnapshot. Those that stored it can be gone.
+// Chooses the destination and the Secrets with which a restore reads the data of an EtcdSnapshot. Those that stored it
+// can be gone.
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
 import { editedDestination } from '../../../../crd/helpers/same-store.ts';
@@ -14,7 +15,10 @@ import type { SnapshotLocation } from '../../desired/restore-pod.ts';
 import type { RestoreSource, SnapshotSource } from '../../observed/restore/restore.ts';
 import { allowedSnapshotLocations, storedSnapshotLocations } from '../../observed/restore/snapshot-locations.ts';
 
-/** Chooses where a restore reads its snapshot: the first allowed location whose Secrets exist, else the first allowed one. Says why if none is allowed. */
+/**
+ * Chooses where a restore reads its snapshot: the first allowed location whose Secrets exist, else the first allowed
+ * one. Says why if none is allowed.
+ */
 export async function withUsableLocation(
   kube: Kube,
   cluster: EtcdCluster,
@@ -41,8 +45,8 @@ function formatRestriction(
 }
 
 /**
- * The location of a snapshot by the `destination` that a person has edited in its EtcdSnapshot, or why that is not allowed. `restrictDestination` of
- * both the snapshot's cluster and the restored cluster applies.
+ * The location of a snapshot by the `destination` that a person has edited in its EtcdSnapshot, or why that is not
+ * allowed. `restrictDestination` of both the snapshot's cluster and the restored cluster applies.
  */
 async function editedLocationOf(
   kube: Kube,

@@ -1,5 +1,6 @@
-// Lists of EtcdSnapshots for a restore. A cluster that waits is observed several times in a second, and a list of 10,000 takes longer than that.
-// So the answer from a long list is used again. At worst a restore begins later, or fails once on a snapshot that was deleted meanwhile.
+// Lists of EtcdSnapshots for a restore. A cluster that waits is observed several times in a second, and a list of
+// 10,000 takes longer than that. So the answer from a long list is used again. At worst a restore begins later, or
+// fails once on a snapshot that was deleted meanwhile.
 import { trimSnapshotForList } from '../../../../crd/helpers/brief-snapshot.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../../../crd/kinds.ts';

@@ -1,4 +1,5 @@
-// Asks etcd whether its alarm CORRUPT is the fence of a switch. A switch adds its role before the alarm, so the roles are read after the alarm.
+// Asks etcd whether its alarm CORRUPT is the fence of a switch. A switch adds its role before the alarm, so the roles
+// are read after the alarm.
 import { fenceRolePrefix } from '../../../../etcd/auth.ts';
 import { toEtcdEndpoint, type MemberTarget } from '../../../../etcd/endpoint.ts';
 import type { Etcd } from '../../../../etcd/etcd.ts';
@@ -34,6 +35,9 @@ export async function observeFence(
   return clusterID === undefined ? {} : { fence: { clusterID } };
 }
 
-/** Whether this etcd member ID belongs to one of the cluster's members, by the IDs recorded on their PVCs or Pods (their latches). */
+/**
+ * Whether this etcd member ID belongs to one of the cluster's members, by the IDs recorded on their PVCs or Pods (their
+ * latches).
+ */
 const isMember = ({ members }: Pick<Observed, 'members'>, id: string | undefined): boolean =>
   id !== undefined && members.some(({ latch }) => latch.memberID === id);

@@ -1,4 +1,5 @@
-// Searches the Pods, ConfigMaps and Services of the namespace for the DNS names of the source's Pods. Only the names of the hits are kept.
+// Searches the Pods, ConfigMaps and Services of the namespace for the DNS names of the source's Pods. Only the names of
+// the hits are kept.
 import { labels } from '../../../../crd/labels.ts';
 import { KubeError } from '../../../../errors.ts';
 import type { Kube } from '../../../../kube/kube.ts';

@@ -1,4 +1,5 @@
-// Reads what the source of a standby has in Kubernetes. These objects are not ours, so no watch reports them: each observation reads them again.
+// Reads what the source of a standby has in Kubernetes. These objects are not ours, so no watch reports them: each
+// observation reads them again.
 import type { FeederState } from '../../../../agent/protocol/feed-task.ts';
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../../crd/kinds.ts';
@@ -21,7 +22,10 @@ import {
 } from '../../observed/standby/source-objects.ts';
 import { observePodNames } from './pod-name-users.ts';
 
-/** Reads the Services, Pods and EtcdCluster of the source. Nothing without `spec.standby`. After a complete switch, only the Services, unless one was added. */
+/**
+ * Reads the Services, Pods and EtcdCluster of the source. Nothing without `spec.standby`. After a complete switch, only
+ * the Services, unless one was added.
+ */
 export async function observeSourceObjects(
   kube: Kube,
   { cluster, standby, now }: Pick<Observed, 'cluster' | 'standby' | 'now'>,
@@ -45,7 +49,10 @@ export async function observeSourceObjects(
   return { old: withoutUndefined<SourceObjects>({ services: old, pods: seen, unnamed, cluster: source, podNames }) };
 }
 
-/** Reads only the source Pods that `status.switch` records. Clients wait during the cutover, and a namespace can have thousands of Pods. */
+/**
+ * Reads only the source Pods that `status.switch` records. Clients wait during the cutover, and a namespace can have
+ * thousands of Pods.
+ */
 async function readRecordedPods(
   kube: Kube,
   { metadata: { namespace = '' } = {}, status }: EtcdCluster,
@@ -83,7 +90,10 @@ function briefPod({ metadata = {}, spec, status = {} }: Pod): Pod {
   });
 }
 
-/** Matches Services that lead to a client port and are not in `standby.services`. Those of the members of an EtcdCluster have only the port for peers. */
+/**
+ * Matches Services that lead to a client port and are not in `standby.services`. Those of the members of an EtcdCluster
+ * have only the port for peers.
+ */
 const isUnlistedClientService =
   ({ spec }: EtcdCluster) =>
   ({ name, type, targets }: SourceService): boolean =>
@@ -91,7 +101,10 @@ const isUnlistedClientService =
     targets.some((target) => ['client', String(clientPort)].includes(target)) &&
     spec.standby?.services?.includes(name) !== true;
 
-/** Lists the Pods of the namespace, without those of this cluster and terminated ones: these still show an address that another Pod can have now. */
+/**
+ * Lists the Pods of the namespace, without those of this cluster and terminated ones: these still show an address that
+ * another Pod can have now.
+ */
 async function listOtherPods(kube: Kube, { metadata: { namespace = '', uid } = {} }: EtcdCluster): Promise<Pod[]> {
   const { items } = await kube.list(podKind, { namespace, cached: true, brief: briefPod });
   return items.filter(
@@ -100,7 +113,10 @@ async function listOtherPods(kube: Kube, { metadata: { namespace = '', uid } = {
   );
 }
 
-/** Returns a predicate: whether a Pod belongs to the etcd that the standby replicates, by its Services, `status.switch` or its address. */
+/**
+ * Returns a predicate: whether a Pod belongs to the etcd that the standby replicates, by its Services, `status.switch`
+ * or its address.
+ */
 const isSourcePod =
   ({ status }: EtcdCluster, feeder: FeederState | undefined) =>
   ({ uid, addresses, behind }: SourcePod): boolean =>
@@ -108,7 +124,10 @@ const isSourcePod =
     (status?.switch?.pods ?? []).some((noted) => noted.uid === uid) ||
     (feeder?.answering ?? []).some(({ address }) => addresses.includes(address));
 
-/** Finds the EtcdCluster with the cluster ID of the source: in this namespace, or in one that the URLs of the source's members name. */
+/**
+ * Finds the EtcdCluster with the cluster ID of the source: in this namespace, or in one that the URLs of the source's
+ * members name.
+ */
 async function findSourceCluster(
   kube: Kube,
   { metadata = {}, status }: EtcdCluster,

@@ -16,8 +16,8 @@ import type { LabelledObjects } from '../kube.ts';
 import type { ObservationContext, Sources } from '../sources.ts';
 
 /**
- * The phase of a standby, by its status and PVCs. Undefined for a cluster without `standby`. After its removal, the status has the field until the feeder is
- * deleted.
+ * The phase of a standby, by its status and PVCs. Undefined for a cluster without `standby`. After its removal, the
+ * status has the field until the feeder is deleted.
  */
 export function observedStandbyPhase(
   name: ClusterName,
@@ -55,7 +55,10 @@ export async function observeStandby(
   };
 }
 
-/** The key with which the operator authenticates to the feeder (replication agent), from its Secret. Empty if it is missing. */
+/**
+ * The key with which the operator authenticates to the feeder (replication agent), from its Secret. Empty if it is
+ * missing.
+ */
 const feederKeyOf = (secret: Secret | undefined): string => atob(secret?.data?.[feederKeyFile] ?? '');
 
 /** The state of the Secret with the feeder's key: its UID, and whether it is ours and usable. */
@@ -66,8 +69,8 @@ const secretFacts = (cluster: ClusterName, secret: Secret): StandbyFacts['secret
 });
 
 /**
- * How long a feeder (replication agent) can take to answer while it transfers the initial snapshot. Later the default applies, to keep the deadlines of
- * a cutover.
+ * How long a feeder (replication agent) can take to answer while it transfers the initial snapshot. Later the default
+ * applies, to keep the deadlines of a cutover.
  */
 const copyingTimeoutMs = 6_000;
 

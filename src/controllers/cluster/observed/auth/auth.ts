@@ -16,7 +16,10 @@ export interface AuthFacts {
   readonly at: number;
   /** What exists of the users and roles that the spec or the notes name. */
   readonly entries: readonly AuthEntry[];
-  /** By Secret and key, see `nameOfPassword`: the version of the Secret. Empty if the Secret has no password there. Absent if there is no Secret. */
+  /**
+   * By Secret and key, see `nameOfPassword`: the version of the Secret. Empty if the Secret has no password there.
+   * Absent if there is no Secret.
+   */
   readonly passwords: Readonly<Record<string, string>>;
   /** By Secret and key, too. */
   readonly flaws?: Readonly<Record<string, readonly PasswordFlaw[]>>;
@@ -32,15 +35,24 @@ export interface AuthNotes {
   readonly former?: readonly AuthEntry[];
   /** By user: the version of the Secret whose password the operator has set last. */
   readonly passwords: Readonly<Record<string, string>>;
-  /** Users whose password 0.1.0 has set without a final line break. Their applications rely on that, so it stays so while the Secret has one. */
+  /**
+   * Users whose password 0.1.0 has set without a final line break. Their applications rely on that, so it stays so
+   * while the Secret has one.
+   */
   readonly trimmed?: readonly string[];
   /** When the operator turned authentication on while clients were connected; milliseconds since the epoch. */
   readonly switchedAt?: number;
-  /** The operator has a user of its own: the version of the Secret whose password it has set. Empty: the password must be set. */
+  /**
+   * The operator has a user of its own: the version of the Secret whose password it has set. Empty: the password must
+   * be set.
+   */
   readonly operator?: string;
 }
 
-/** The operator's record of the etcd users, roles and passwords that it has set, with the UID and owners of the ConfigMap that stores it. */
+/**
+ * The operator's record of the etcd users, roles and passwords that it has set, with the UID and owners of the
+ * ConfigMap that stores it.
+ */
 export interface StoredAuthNotes extends AuthNotes {
   /** Of the ConfigMap. */
   readonly uid: string;
@@ -48,7 +60,10 @@ export interface StoredAuthNotes extends AuthNotes {
   readonly owners: readonly string[];
 }
 
-/** The record that etcd has refused a user's password in this version of its Secret: `since` for the first time, `at` for the last. */
+/**
+ * The record that etcd has refused a user's password in this version of its Secret: `since` for the first time, `at`
+ * for the last.
+ */
 export interface RefusedPassword {
   readonly user: string;
   readonly version: string;
@@ -57,7 +72,10 @@ export interface RefusedPassword {
   readonly at: number;
 }
 
-/** The version of the Secret whose password was last set for this user. Own properties only: a user can have the name `constructor`. */
+/**
+ * The version of the Secret whose password was last set for this user. Own properties only: a user can have the name
+ * `constructor`.
+ */
 export const notedPasswordVersion = ({ passwords }: AuthNotes, user: string): string | undefined =>
   Object.hasOwn(passwords, user) ? passwords[user] : undefined;
 
@@ -69,8 +87,8 @@ export const secretValue = ({ data = {} }: Secret, key: string): string | undefi
 export const nameOfPassword = ({ name, key }: PasswordSecret): string => `${name}/${key}`;
 
 /**
- * Identifies a password by UID and resourceVersion of its Secret, so it changes with each write. Empty without a password. A digest would help to guess
- * the password.
+ * Identifies a password by UID and resourceVersion of its Secret, so it changes with each write. Empty without a
+ * password. A digest would help to guess the password.
  */
 export const passwordVersion = (secret: Secret, key: string): string =>
   decodePassword(secretValue(secret, key) ?? '') === undefined
@@ -80,7 +98,10 @@ export const passwordVersion = (secret: Secret, key: string): string =>
 /** The ConfigMap key of the operator's record of the etcd users, roles and passwords that it has set. */
 export const authNotesKey = 'notes';
 
-/** Reads from its ConfigMap the operator's record of the etcd users, roles and passwords that it has set. A damaged record counts as empty. */
+/**
+ * Reads from its ConfigMap the operator's record of the etcd users, roles and passwords that it has set. A damaged
+ * record counts as empty.
+ */
 export function findAuthNotes({ name }: ClusterName, configMaps: readonly ConfigMap[]): StoredAuthNotes | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === authNotesName(name));
   if (found === undefined) return undefined;
@@ -90,7 +111,9 @@ export function findAuthNotes({ name }: ClusterName, configMaps: readonly Config
   return { ...(notes ?? { clusterID: '', made: [], passwords: {} }), uid, owners };
 }
 
-/** Parses the JSON of the operator's notes about etcd users and roles. Undefined after somebody has damaged the text. */
+/**
+ * Parses the JSON of the operator's notes about etcd users and roles. Undefined after somebody has damaged the text.
+ */
 function parseAuthNotes(text: string): AuthNotes | undefined {
   try {
     const notes: unknown = JSON.parse(text);
@@ -100,7 +123,9 @@ function parseAuthNotes(text: string): AuthNotes | undefined {
   }
 }
 
-/** Whether parsed JSON has the shape of `AuthNotes`, the operator's record of the etcd users and roles that it has set. */
+/**
+ * Whether parsed JSON has the shape of `AuthNotes`, the operator's record of the etcd users and roles that it has set.
+ */
 const isAuthNotes = (value: unknown): value is AuthNotes =>
   isRecord(value) &&
   typeof value['clusterID'] === 'string' &&

@@ -1,4 +1,5 @@
-// The EtcdUsers of a cluster, what etcd has of them, and the notes about them. The seed of their passwords never gets in here. Pure.
+// The EtcdUsers of a cluster, what etcd has of them, and the notes about them. The seed of their passwords never gets
+// in here. Pure.
 import { accountUIDOf, resolveUserAccess, type UserAccess } from '../../../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../../../crd/schema/etcduser.ts';
@@ -58,7 +59,10 @@ export interface OwnedObject {
   readonly owners: readonly string[];
 }
 
-/** The operator's record of the access that it has granted to EtcdUsers, with the UID and owners of the ConfigMap that stores it. */
+/**
+ * The operator's record of the access that it has granted to EtcdUsers, with the UID and owners of the ConfigMap that
+ * stores it.
+ */
 export interface StoredGrants extends Grants, OwnedObject {}
 
 /** The Secret with the seed from which the passwords of EtcdUsers are derived. */
@@ -66,7 +70,10 @@ export interface SeedFacts extends OwnedObject {
   readonly isUsable: boolean;
 }
 
-/** The record that Kubernetes or etcd has refused a step for an EtcdUser's account: its target, the message and the time. */
+/**
+ * The record that Kubernetes or etcd has refused a step for an EtcdUser's account: its target, the message and the
+ * time.
+ */
 export interface RefusedStep {
   readonly target: string;
   readonly message: string;
@@ -103,13 +110,17 @@ const ownershipOf = ({ metadata }: KubeObject): OwnedObject => ({
  */
 const minSeedLength = 44;
 
-/** The ownership of the Secret from which the passwords of EtcdUsers are derived, and whether its seed is long enough. */
+/**
+ * The ownership of the Secret from which the passwords of EtcdUsers are derived, and whether its seed is long enough.
+ */
 export const seedFacts = (secret: Secret): SeedFacts => ({
   ...ownershipOf(secret),
   isUsable: (secret.data?.[passwordSeedKey] ?? '').length >= minSeedLength,
 });
 
-/** Reads the operator's notes about the accounts of EtcdUsers from their ConfigMap. Undefined if that does not exist. */
+/**
+ * Reads the operator's notes about the accounts of EtcdUsers from their ConfigMap. Undefined if that does not exist.
+ */
 export function findStoredGrants(cluster: string, configMaps: readonly ConfigMap[]): StoredGrants | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === grantsConfigMapName(cluster));
   if (found === undefined) return undefined;

@@ -10,7 +10,10 @@ export interface OperatorSecretFacts {
   /** When the operator read the Secret; milliseconds since the epoch. */
   readonly at: number;
   readonly uid: string;
-  /** As in `AuthFacts.passwords`. Empty also for a password that is too long, or that another object hands to its application. */
+  /**
+   * As in `AuthFacts.passwords`. Empty also for a password that is too long, or that another object hands to its
+   * application.
+   */
   readonly version: string;
   /** An EtcdCluster owns the Secret. */
   readonly isOurs: boolean;

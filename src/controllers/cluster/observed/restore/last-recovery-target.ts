@@ -37,8 +37,9 @@ function isStoredWithHistory({ status }: EtcdSnapshot, history: Destination): bo
 }
 
 /**
- * Returns the settings of the restore that created the cluster, with the target `Newest` pinned to the revision that it reached.
- * The continuous backup that a cluster has started from can have grown since then, with writes that this cluster never had.
+ * Returns the settings of the restore that created the cluster, with the target `Newest` pinned to the revision that it
+ * reached. The continuous backup that a cluster has started from can have grown since then, with writes that this
+ * cluster never had.
  */
 export function repeatInitialRestore({
   restore: first,
@@ -54,7 +55,10 @@ export function repeatInitialRestore({
   return { ...rest, ...(location && { location }), target: 'Revision', revision: Number(reached.revision) };
 }
 
-/** Resets `revisionJump` of a point-in-time restore. A new cluster can do without the jump, but one that has served has clients that watch. */
+/**
+ * Resets `revisionJump` of a point-in-time restore. A new cluster can do without the jump, but one that has served has
+ * clients that watch.
+ */
 function withDefaultRevisionJump(restore: Restore): Restore {
   const { revisionJump: _, ...rest } = restore;
   return isPointInTimeRestore(restore) ? rest : restore;

@@ -47,7 +47,10 @@ import { restoreToNewestPoint, repeatInitialRestore } from './last-recovery-targ
 import type { OpenOperationTask } from '../operation.ts';
 import { snapshotProblemOf, type SnapshotProblem } from '../snapshots.ts';
 
-/** The agent's image and the snapshot's location, from which the operator creates a restore Pod. Only until the first member starts. */
+/**
+ * The agent's image and the snapshot's location, from which the operator creates a restore Pod. Only until the first
+ * member starts.
+ */
 export interface RestoreSource {
   /** Absent if the operator does not know its own image. */
   readonly program?: AgentProgram;
@@ -59,16 +62,25 @@ export interface RestoreSource {
   readonly awaited?: AwaitedSnapshot;
   /** Why the operator does not choose a snapshot of the schedule by itself. */
   readonly unclear?: string;
-  /** Why `restrictDestination` allows no location. With a location: why the edited destination of the EtcdSnapshot is not used. */
+  /**
+   * Why `restrictDestination` allows no location. With a location: why the edited destination of the EtcdSnapshot is
+   * not used.
+   */
   readonly restricted?: string;
-  /** The best snapshot if no member has data. Absent until the operator has read all snapshots, and if Kubernetes refuses that. */
+  /**
+   * The best snapshot if no member has data. Absent until the operator has read all snapshots, and if Kubernetes
+   * refuses that.
+   */
   readonly lastResort?: Restore | 'None';
   /** That snapshot is from before the last recovery of quorum. */
   readonly isLastResortOld?: true;
   readonly isLastResortEncrypted?: true;
 }
 
-/** What a restore waits for: an incomplete EtcdSnapshot, a schedule before its first snapshot, or EtcdSnapshots that are still coming back from a backup. */
+/**
+ * What a restore waits for: an incomplete EtcdSnapshot, a schedule before its first snapshot, or EtcdSnapshots that are
+ * still coming back from a backup.
+ */
 export interface AwaitedSnapshot {
   /** Its description, for messages. */
   readonly object: string;
@@ -82,7 +94,10 @@ export interface RestoreRequest extends OperationIdentity {
   readonly restore: Restore;
 }
 
-/** The oldest open Restore operation for this very etcd cluster, with a destination that the cluster allows. Undefined if there is none. */
+/**
+ * The oldest open Restore operation for this very etcd cluster, with a destination that the cluster allows. Undefined
+ * if there is none.
+ */
 export function requestedRestore(
   tasks: readonly OpenOperationTask[],
   cluster: EtcdCluster,
@@ -123,7 +138,10 @@ function awaitedSnapshotOf(snapshot: EtcdSnapshot): AwaitedSnapshot {
   return withoutUndefined({ object: `EtcdSnapshot ${metadata?.name ?? ''}`, clusterName, trouble });
 }
 
-/** The snapshot of a schedule to restore, or what to wait for. `snapshots`: those of the schedule, which possibly does not exist. */
+/**
+ * The snapshot of a schedule to restore, or what to wait for. `snapshots`: those of the schedule, which possibly does
+ * not exist.
+ */
 export function sourceOfSchedule(
   snapshots: readonly EtcdSnapshot[],
   schedule: EtcdSnapshotSchedule | undefined,
@@ -132,7 +150,8 @@ export function sourceOfSchedule(
   const open = snapshots.filter(
     ({ metadata, status }) => (status?.result ?? metadata?.deletionTimestamp) === undefined,
   );
-  // Names have the time of the run. Otherwise the cluster would start with the first snapshot that an agent has found again.
+  // Names have the time of the run. Otherwise the cluster would start with the first snapshot that an agent has found
+  // again.
   const newest = restorableSnapshots(snapshots)[0]?.metadata?.name ?? '';
   const newer = open.find((each) => (each.metadata?.name ?? '') > newest && needsRediscovery(each, { schedule }));
   if (newer !== undefined) return { awaited: awaitedSnapshotOf(newer) };
@@ -153,7 +172,10 @@ function awaitFirstRun(schedule: EtcdSnapshotSchedule | undefined): SnapshotSour
   return isScheduled ? { awaited: { object, clusterName: schedule.spec.clusterName } } : {};
 }
 
-/** The newest restorable snapshot of a schedule. `unclear` instead if a snapshot of another etcd cluster has a higher revision. */
+/**
+ * The newest restorable snapshot of a schedule. `unclear` instead if a snapshot of another etcd cluster has a higher
+ * revision.
+ */
 export function newestRestorableSource(snapshots: readonly EtcdSnapshot[]): SnapshotSource {
   const sorted = restorableSnapshots(snapshots);
   const good = sorted.map(({ metadata: { name = '' } = {}, status = {} }) => {
@@ -169,8 +191,8 @@ export function newestRestorableSource(snapshots: readonly EtcdSnapshot[]): Snap
 }
 
 /**
- * Chooses what an automatic restore uses: the newest verified snapshot of this data, else the newest unverified one, else the one that the cluster started
- * from. `history`: where the cluster stores its continuous backup, if it has one.
+ * Chooses what an automatic restore uses: the newest verified snapshot of this data, else the newest unverified one,
+ * else the one that the cluster started from. `history`: where the cluster stores its continuous backup, if it has one.
  */
 export function chooseLastResort(
   snapshots: readonly EtcdSnapshot[],
@@ -188,7 +210,10 @@ export function chooseLastResort(
   );
 }
 
-/** Whether the snapshot to restore is not of this very etcd cluster. After a recovery of quorum, the old PVC then has newer data. */
+/**
+ * Whether the snapshot to restore is not of this very etcd cluster. After a recovery of quorum, the old PVC then has
+ * newer data.
+ */
 export const isFromEarlierClusterID = (
   snapshots: readonly EtcdSnapshot[],
   restore: Restore,
@@ -196,7 +221,10 @@ export const isFromEarlierClusterID = (
 ): boolean =>
   !snapshots.some((each) => each.metadata?.name === restore.snapshotName && each.status?.clusterID === clusterID);
 
-/** Whether the recovery window has a range that began after the last restore. To repeat that restore would lose its writes. */
+/**
+ * Whether the recovery window has a range that began after the last restore. To repeat that restore would lose its
+ * writes.
+ */
 function hasLaterHistory({ backup, bootstrap }: DataLineage): boolean {
   const starts = [backup?.from, ...(backup?.interruptions ?? []).map(({ until }) => until)];
   return starts.some((time = '') => parseTimeMs(time) > parseTimeMs(bootstrap?.startTime ?? ''));
@@ -216,14 +244,20 @@ function initialRestoreOf(good: readonly EtcdSnapshot[], { bootstrap }: DataLine
 /** The fields of the status that say where the data of the cluster comes from. */
 type DataLineage = Partial<Pick<EtcdClusterStatus, 'clusterID' | 'recoveries' | 'bootstrap' | 'backup'>>;
 
-/** The IDs of this etcd cluster, and of those whose data it has continued after a loss of quorum. A restore brought other data. */
+/**
+ * The IDs of this etcd cluster, and of those whose data it has continued after a loss of quorum. A restore brought
+ * other data.
+ */
 function continuedClusterIDs({ clusterID, recoveries = [] }: DataLineage): readonly string[] {
   const lastRestore = recoveries.findLastIndex(({ survivor }) => survivor === undefined);
   const continued = recoveries.slice(lastRestore + 1).map((each) => each.clusterID);
   return clusterID === undefined ? [] : [clusterID, ...continued];
 }
 
-/** The succeeded snapshots, the newest first. Without those of a corrupt cluster, and those whose data is possibly being deleted. */
+/**
+ * The succeeded snapshots, the newest first. Without those of a corrupt cluster, and those whose data is possibly being
+ * deleted.
+ */
 function restorableSnapshots(snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
   const good = snapshots.filter(
     (snapshot) =>
@@ -290,7 +324,10 @@ export interface RestoreProgress {
 /** The names of all containers that the operator can put into a restore Pod. */
 const ownContainerNames = [...restoreContainerNames, logReaderContainerName, sidecarEtcdName];
 
-/** Extracts the progress and the result of a restore Pod, from the answers of its agents and the state of its containers. */
+/**
+ * Extracts the progress and the result of a restore Pod, from the answers of its agents and the state of its
+ * containers.
+ */
 export function restorePodFacts(pod: Pod): RestorePodFacts {
   const answers = ownContainerNames.flatMap(
     (name) => parseAgentAnswer(containerStateByName(pod, name).terminated?.message) ?? [],
@@ -317,7 +354,10 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
   });
 }
 
-/** Sets `exited` if all containers of a restore Pod have terminated. A sidecar can start again, so a Pod with one never counts. */
+/**
+ * Sets `exited` if all containers of a restore Pod have terminated. A sidecar can start again, so a Pod with one never
+ * counts.
+ */
 function exitFacts(pod: Pod): Pick<RestorePodFacts, 'exited'> {
   const { initContainers = [], containers = [] } = { ...pod.spec };
   const haveExited = [...initContainers, ...containers].every(
@@ -333,7 +373,10 @@ function cloneCrashOf(pod: Pod): Partial<RestorePodFacts> {
   return endedAt === undefined ? {} : { state: 'failed', endedAt };
 }
 
-/** The failure of a Pod in which a container ran out of memory. Also while its agent still waits for an etcd in a crash loop. */
+/**
+ * The failure of a Pod in which a container ran out of memory. Also while its agent still waits for an etcd in a crash
+ * loop.
+ */
 function memoryFailureOf(pod: Pod, failure?: { readonly reason: string }): Partial<RestorePodFacts> {
   if (!isInterruption(failure?.reason)) return {};
   const isEtcdNeeded = ['replay', 'save'].every((name) => containerStateByName(pod, name).terminated?.exitCode !== 0);
@@ -355,7 +398,10 @@ const hasReadLog = (pod: Pod): boolean =>
 /** The result that an agent container reports after success. */
 type SuccessfulAnswer = Extract<AgentAnswer, { readonly ok: true }>;
 
-/** Where restored data comes from, by the agents' answers: the snapshot's manifest, the point in time reached, or a survivor's last raft entry. */
+/**
+ * Where restored data comes from, by the agents' answers: the snapshot's manifest, the point in time reached, or a
+ * survivor's last raft entry.
+ */
 function dataOriginOf(good: readonly SuccessfulAnswer[]) {
   const [reached] = good.flatMap((answer) => answer.reached ?? []);
   const [lastEntry] = good.flatMap((answer) => answer.lastEntry ?? []);
@@ -380,7 +426,10 @@ function finishedAtOf(pod: Pod): number | undefined {
   return ends.length === 0 ? undefined : Math.max(...ends.map(parseTimeMs));
 }
 
-/** Why a restore Pod does not start or has failed, as the scheduler or the kubelet reports it. Empty if nothing is wrong. */
+/**
+ * Why a restore Pod does not start or has failed, as the scheduler or the kubelet reports it. Empty if nothing is
+ * wrong.
+ */
 function podProblem(pod: Pod): string {
   const { reason, message } = pod.status ?? {};
   if (hasEnded(pod) && reason !== undefined) return [reason, message].filter((part) => part !== undefined).join(': ');
@@ -390,8 +439,8 @@ function podProblem(pod: Pod): string {
 }
 
 /**
- * Why a container of a restore Pod has failed or cannot start; empty if none has a problem. The etcd sidecar comes first: if it does not run, that is
- * why the next container fails.
+ * Why a container of a restore Pod has failed or cannot start; empty if none has a problem. The etcd sidecar comes
+ * first: if it does not run, that is why the next container fails.
  */
 function containerProblem(pod: Pod): string {
   const [own] = [sidecarEtcdName, ...sequentialContainerNames(pod)].flatMap(

@@ -8,8 +8,8 @@ import { isStoredFor, restrictionsOf, violationOf } from '../../../../crd/helper
 import type { SnapshotLocation } from '../../desired/restore-pod.ts';
 
 /**
- * The locations to read a snapshot from: the destination that stored it, then the cluster's current one if that is the same store with other
- * settings. Only the first has the ServiceAccount that took the snapshot.
+ * The locations to read a snapshot from: the destination that stored it, then the cluster's current one if that is the
+ * same store with other settings. Only the first has the ServiceAccount that took the snapshot.
  */
 export function storedSnapshotLocations({ spec }: EtcdCluster, { status }: EtcdSnapshot): readonly SnapshotLocation[] {
   if (status?.location === undefined) return [];
@@ -19,8 +19,8 @@ export function storedSnapshotLocations({ spec }: EtcdCluster, { status }: EtcdS
 }
 
 /**
- * The access paths that the cluster is allowed to use. With `restrictDestination`, a cluster reads the snapshot of another one only with its own
- * destination and ServiceAccount.
+ * The access paths that the cluster is allowed to use. With `restrictDestination`, a cluster reads the snapshot of
+ * another one only with its own destination and ServiceAccount.
  */
 export function allowedSnapshotLocations(cluster: EtcdCluster, snapshot: EtcdSnapshot): readonly SnapshotLocation[] {
   const ways = storedSnapshotLocations(cluster, snapshot);
@@ -32,9 +32,9 @@ export function allowedSnapshotLocations(cluster: EtcdCluster, snapshot: EtcdSna
 }
 
 /**
- * Whether the operator may pick this snapshot for an automatic restore after all data is lost. With `restrictDestination`, it must be at an
- * allowed location, because a foreign store can claim any cluster ID, or predate the cluster's start, because the cluster has possibly started
- * from it.
+ * Whether the operator may pick this snapshot for an automatic restore after all data is lost. With
+ * `restrictDestination`, it must be at an allowed location, because a foreign store can claim any cluster ID, or
+ * predate the cluster's start, because the cluster has possibly started from it.
  */
 export function isLastResortCandidate(cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean {
   const startedAt = parseTimeMs(cluster.status?.bootstrap?.startTime ?? '');

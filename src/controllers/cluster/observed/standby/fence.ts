@@ -1,4 +1,5 @@
-// The fence of another cluster that takes over from this one: the alarm CORRUPT together with a role that names the other cluster. Pure.
+// The fence of another cluster that takes over from this one: the alarm CORRUPT together with a role that names the
+// other cluster. Pure.
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { HistoryNote } from '../../../../crd/helpers/history-note.ts';
 import { annotatedSuccessorOf, parseSuccessor, type Successor } from '../../../../crd/helpers/replacement.ts';
@@ -6,10 +7,15 @@ import { annotatedSuccessorOf, parseSuccessor, type Successor } from '../../../.
 /** The cluster that takes over from this one. The name is known only after the takeover. */
 export type Replacement = Pick<Successor, 'clusterID'> & Partial<Successor>;
 
-/** The cluster that has fenced this one. `unknown`: the alarm is raised, and etcd has not answered the question about roles. */
+/**
+ * The cluster that has fenced this one. `unknown`: the alarm is raised, and etcd has not answered the question about
+ * roles.
+ */
 export type ObservedFence = Replacement | 'unknown';
 
-/** The fields of an observation that show whether another cluster has taken over from this one in a Switch (cutover). */
+/**
+ * The fields of an observation that show whether another cluster has taken over from this one in a Switch (cutover).
+ */
 interface ReplacementInputs {
   readonly cluster: EtcdCluster;
   readonly fence?: ObservedFence;

@@ -8,7 +8,10 @@ export interface PodNames {
   readonly services: readonly string[];
 }
 
-/** Whether a host is a headless Service's DNS name for the source's Pods: `SERVICE`, `POD.SERVICE` or `*.SERVICE`, alone or with this namespace. */
+/**
+ * Whether a host is a headless Service's DNS name for the source's Pods: `SERVICE`, `POD.SERVICE` or `*.SERVICE`, alone
+ * or with this namespace.
+ */
 export const isPodName = ({ namespace, pods, services }: PodNames, host: string): boolean =>
   services
     .filter((service) => host.includes(service))

@@ -1,4 +1,5 @@
-// What the source of a standby has in Kubernetes: the Services of its clients, its Pods, and its EtcdCluster if it is one of ours. Pure.
+// What the source of a standby has in Kubernetes: the Services of its clients, its Pods, and its EtcdCluster if it is
+// one of ours. Pure.
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../../../crd/labels.ts';
@@ -11,7 +12,10 @@ import type { PodNames } from './pod-names.ts';
 export interface SourceObjects {
   /** Those of `standby.services` that exist. */
   readonly services: readonly SourceService[];
-  /** Pods in this namespace that answer as the source, that `status.switch` names, or that one of these Services selects. */
+  /**
+   * Pods in this namespace that answer as the source, that `status.switch` names, or that one of these Services
+   * selects.
+   */
   readonly pods: readonly SourcePod[];
   /** Services that could move, select one of these Pods, and are not in `standby.services`. */
   readonly unnamed?: readonly string[];

@@ -19,7 +19,10 @@ export interface StandbyFacts {
   readonly phase: StandbyPhase;
   /** The Pods of feeders, the highest number first. Only the first one counts. */
   readonly pods: readonly FeederPod[];
-  /** The Secret with the key of the feeder. Absent if it does not exist. One that a deleted cluster has left is ours, and not usable. */
+  /**
+   * The Secret with the key of the feeder. Absent if it does not exist. One that a deleted cluster has left is ours,
+   * and not usable.
+   */
   readonly secret?: { readonly uid: string; readonly isOurs: boolean; readonly isUsable: boolean };
   /** Absent if the operator does not know its own image. */
   readonly program?: AgentProgram;
@@ -90,8 +93,9 @@ function terminationMessage(pod: Pod): string {
 }
 
 /**
- * The phase of a standby: that of the status, or TakenOver if the PVCs' annotations (`latches`, of all PVCs) show data of its own. Git or a
- * backup tool can bring an old spec or status back. Without `status.bootstrap`, the PVCs are those of an earlier cluster.
+ * The phase of a standby: that of the status, or TakenOver if the PVCs' annotations (`latches`, of all PVCs) show data
+ * of its own. Git or a backup tool can bring an old spec or status back. Without `status.bootstrap`, the PVCs are those
+ * of an earlier cluster.
  */
 export function standbyPhase({ status }: EtcdCluster, latches: readonly Latch[]): StandbyPhase {
   const phase = status?.standby?.phase ?? 'Copying';
@@ -117,7 +121,9 @@ export interface ReplicationNote extends ReplicatedPosition {
   readonly base: string;
 }
 
-/** Parses the note on a standby's PVC that says which etcd cluster it replicates, from which base snapshot, and how far. */
+/**
+ * Parses the note on a standby's PVC that says which etcd cluster it replicates, from which base snapshot, and how far.
+ */
 export const parseReplicationNote = ({ copyOf: note }: Latch): ReplicationNote | undefined =>
   parseJsonAs(note, isReplicationNote);
 

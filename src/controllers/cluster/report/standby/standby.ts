@@ -1,4 +1,5 @@
-// The status of a standby. The operator asks none of its members, so all comes from the feeder and from Kubernetes. Pure.
+// The status of a standby. The operator asks none of its members, so all comes from the feeder and from Kubernetes.
+// Pure.
 import type { ConditionState } from '../../../../crd/conditions.ts';
 import type {
   EtcdClusterStatus,
@@ -114,8 +115,8 @@ function replicationStatusFields(o: Observed) {
 }
 
 /**
- * `status.standby.leaderCheck`: identifies the comparison that the leader of a large source has passed, and need not repeat. The status
- * keeps it while no feeder (replication agent) reports; an empty report clears it.
+ * `status.standby.leaderCheck`: identifies the comparison that the leader of a large source has passed, and need not
+ * repeat. The status keeps it while no feeder (replication agent) reports; an empty report clears it.
  */
 function leaderCheckOf(o: Observed): string | undefined {
   const check = replicationStateOf(o)?.leaderCheck ?? o.cluster.status?.standby?.leaderCheck;
@@ -125,7 +126,9 @@ function leaderCheckOf(o: Observed): string | undefined {
 const truncateToSeconds = (time: string | undefined): string | undefined =>
   time === undefined ? undefined : rfc3339(parseTimeMs(time));
 
-/** How many revisions the members lag behind the source. Undefined while the source's revision is not reliably known. */
+/**
+ * How many revisions the members lag behind the source. Undefined while the source's revision is not reliably known.
+ */
 function revisionLagOf(o: Observed): number | undefined {
   const { source, trouble } = o.standby?.state ?? {};
   const revision = replicatedRevision(o);

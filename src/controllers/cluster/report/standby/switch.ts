@@ -1,4 +1,5 @@
-// `status.switch`, the condition ReadyToSwitch, and the warning about writes that the source has accepted too late. Pure.
+// `status.switch`, the condition ReadyToSwitch, and the warning about writes that the source has accepted too late.
+// Pure.
 import type { ConditionState } from '../../../../crd/conditions.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import { lateWritesMessage } from '../../../../crd/helpers/switching.ts';
@@ -18,7 +19,10 @@ const plannedSteps = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? pla
 /** The step of this plan that writes `status.switch`, if it has one. */
 const plannedSwitchRecord = (plan: Plan) => plannedSteps(plan).find((step) => step.kind === 'RecordSwitch');
 
-/** `status.switch`: the planned or present record, with the source's revision if it has accepted writes after the takeover. */
+/**
+ * `status.switch`: the planned or present record, with the source's revision if it has accepted writes after the
+ * takeover.
+ */
 export function switchStatusOf(o: Observed, plan: Plan): SwitchStatus | undefined {
   const note = plannedSwitchRecord(plan)?.note ?? o.cluster.status?.switch;
   if (note?.takeoverTime === undefined) return note;
@@ -26,7 +30,10 @@ export function switchStatusOf(o: Observed, plan: Plan): SwitchStatus | undefine
   return late === undefined ? note : { ...note, lateRevision: late };
 }
 
-/** The condition ReadyToSwitch, with all obstacles and manual tasks. Absent for a cluster that is no standby, or has taken over. */
+/**
+ * The condition ReadyToSwitch, with all obstacles and manual tasks. Absent for a cluster that is no standby, or has
+ * taken over.
+ */
 export function readyToSwitchCondition(
   o: Observed,
   plan: Plan,
@@ -46,8 +53,8 @@ export function readyToSwitchCondition(
 }
 
 /**
- * The obstacle DryRunFailed for the condition ReadyToSwitch, if the dry run of a cutover's Service changes or Pod deletions has failed. The
- * rule `switch` does not see it: that rule must repeat the dry run to learn when it passes.
+ * The obstacle DryRunFailed for the condition ReadyToSwitch, if the dry run of a cutover's Service changes or Pod
+ * deletions has failed. The rule `switch` does not see it: that rule must repeat the dry run to learn when it passes.
  */
 function dryRunObstacles(plan: Plan, failure: ReportedFailure | undefined) {
   const isDryRun = plannedSteps(plan).some(({ kind }) => kind === 'MoveService' || kind === 'DeleteOldPod');

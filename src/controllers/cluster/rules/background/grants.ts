@@ -1,6 +1,7 @@
 // Each EtcdUser gets a role and a user in etcd, and loses both when the object or its delegation has gone.
 // Danger avoided: access that nobody wants any more. So removals go first, and need neither notes nor a healthy spec.
-// Why the rule runs in the background of the plan, and why the name of a role is its note: docs/decisions/0030-etcdusers.md
+// Why the rule runs in the background of the plan, and why the name of a role is its note:
+// docs/decisions/0030-etcdusers.md
 import { grantsKey, grantsConfigMapName, passwordSeedSecretName, type Grant } from '../../../../crd/helpers/grants.ts';
 import type { ObjectMeta } from '../../../../kube/objects.ts';
 import { deepEqual } from '../../../../values/deep-equal.ts';
@@ -46,7 +47,10 @@ export const grantsRule: Rule = {
   },
 };
 
-/** The most etcd calls for the accounts of EtcdUsers in one reconcile: about a second, so no repair waits for long. A password counts as twenty. */
+/**
+ * The most etcd calls for the accounts of EtcdUsers in one reconcile: about a second, so no repair waits for long. A
+ * password counts as twenty.
+ */
 const maxCallsPerReconcile = 100;
 
 /** The account changes that fit into one reconcile, removals first. */
@@ -64,7 +68,10 @@ function nextBatch(due: readonly AccountWork[]): readonly AccountWork[] {
     });
 }
 
-/** The grants to record after this batch, one for each EtcdUser. That of a removed account stays until etcd has nothing of it. */
+/**
+ * The grants to record after this batch, one for each EtcdUser. That of a removed account stays until etcd has nothing
+ * of it.
+ */
 function grantsAfterBatch(o: Observed, batch: readonly AccountWork[]): readonly Grant[] {
   const byUID = new Map<string, Grant>();
   for (const work of planAccountWork(o).toSorted(
@@ -103,8 +110,8 @@ function seedSecretSteps(o: Observed): readonly GrantStep[] {
 }
 
 /**
- * Metadata for the ConfigMap of grants or the seed Secret. It has the same owners as the notes of `spec.auth`: a cluster that continues with the PVCs
- * has the same users.
+ * Metadata for the ConfigMap of grants or the seed Secret. It has the same owners as the notes of `spec.auth`: a
+ * cluster that continues with the PVCs has the same users.
  */
 function grantObjectMetadata(o: Observed, nameOf: (cluster: string) => string): ObjectMeta {
   const pvcs = o.members.flatMap(({ name, claim }) =>

@@ -1,4 +1,5 @@
-// The NetworkPolicy follows the EtcdUsers that a wildcard delegation has accepted. A background rule, so that no tenant changes a condition.
+// The NetworkPolicy follows the EtcdUsers that a wildcard delegation has accepted. A background rule, so that no tenant
+// changes a condition.
 import { isStepBackingOff } from '../../assess/auth/grants.ts';
 import { policyDifference, wantsNetworkPolicy } from '../../assess/network-policy.ts';
 import { policyNameOf } from '../../gates/network-policy.ts';

@@ -1,5 +1,7 @@
-// Users, roles and passwords in etcd follow the spec. Authentication is turned on last, so no application loses its access.
-// Danger avoided: an operator that etcd refuses. So authentication is on only while every member knows the operator, by its certificate or its password.
+// Users, roles and passwords in etcd follow the spec. Authentication is turned on last, so no application loses its
+// access.
+// Danger avoided: an operator that etcd refuses. So authentication is on only while every member knows the operator, by
+// its certificate or its password.
 // Why this is a rule, with notes in a ConfigMap: docs/decisions/0017-users.md
 import { deepEqual } from '../../../../values/deep-equal.ts';
 import { formatShortList, quoteIfUnusual } from '../../../../values/sentence.ts';
@@ -48,7 +50,10 @@ export const authenticationRule: Rule = {
   },
 };
 
-/** The name of a healthy voter to send the calls to, with client TLS if possible: with authentication, only members with https know the operator. */
+/**
+ * The name of a healthy voter to send the calls to, with client TLS if possible: with authentication, only members with
+ * https know the operator.
+ */
 function memberForAuthCalls(o: Observed): string | undefined {
   const serving = o.members.filter((m) => isVoter(m) && isHealthy(m));
   return (serving.find(hasClientTLS) ?? serving[0])?.name;
@@ -141,8 +146,8 @@ function stallOnMissingPasswords(o: Observed): RuleVerdict | undefined {
 }
 
 /**
- * Whether authentication must wait until members have client TLS and the current spec. A rollout waits for members that serve clients, and those of a
- * new cluster wait for authentication. So there, the rollout comes second.
+ * Whether authentication must wait until members have client TLS and the current spec. A rollout waits for members that
+ * serve clients, and those of a new cluster wait for authentication. So there, the rollout comes second.
  */
 const awaitsRollout = (o: Observed): boolean =>
   !o.members.every(hasClientTLS) || (!awaitsAuth(o) && membersToUpdate(o).length > 0);

@@ -1,4 +1,5 @@
-// Chooses a larger volume size with `storage.maxSize`, and notes it on the PVCs. The rules `storage` and `rollout` then act as after an edit of `storage.size`.
+// Chooses a larger volume size with `storage.maxSize`, and notes it on the PVCs. The rules `storage` and `rollout` then
+// act as after an edit of `storage.size`.
 // Danger avoided: volumes, which never shrink, grow for space that a defragmentation would free.
 import { growthObstacle, needsGrowth, nextVolumeSize, volumeSizeForBackup } from '../../assess/growth.ts';
 import { formatBytes } from '../../../../values/quantity.ts';
@@ -9,7 +10,10 @@ import { bytesOf, grownSizeOf } from '../../observed/grown-size.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 
-/** The rule that chooses a larger volume size when the data fills half of the quota or a backup needs more room, up to `storage.maxSize`. */
+/**
+ * The rule that chooses a larger volume size when the data fills half of the quota or a backup needs more room, up to
+ * `storage.maxSize`.
+ */
 export const growthRule: Rule = {
   name: 'growth',
   does: 'Chooses a larger volume size when the data fills half of the quota, up to `storage.maxSize`.',
@@ -32,7 +36,9 @@ const dueVolumeSize = (o: Observed): string | undefined =>
     ? nextVolumeSize(o.cluster.spec, liveDataBytes(o))
     : undefined;
 
-/** Records the grown volume size on each PVC that has a smaller one noted, so that any of them is enough to remember it. */
+/**
+ * Records the grown volume size on each PVC that has a smaller one noted, so that any of them is enough to remember it.
+ */
 function recordGrownSize(o: Observed, grownSize: string | undefined, why: string): Act | undefined {
   if (grownSize === undefined) return undefined;
   const behind = o.members.filter(

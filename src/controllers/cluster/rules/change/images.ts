@@ -41,7 +41,10 @@ function deleteStaleImagePods(o: Observed) {
 const deleteImagePodSteps = ({ name, imagePod }: ObservedMember): Step[] =>
   imagePod === undefined || imagePod.deleting ? [] : [{ kind: 'DeleteImagePod', member: name, uid: imagePod.uid }];
 
-/** Stops sidecars that still run in an image Pod after its check. The Pod stays as the proof of the check, and a rollout can wait for days. */
+/**
+ * Stops sidecars that still run in an image Pod after its check. The Pod stays as the proof of the check, and a rollout
+ * can wait for days.
+ */
 function stopSidecars(o: Observed) {
   const steps = o.members.flatMap((m): Step[] =>
     m.imagePod?.lingers === true && !m.imagePod.deleting && areImagesVerified(o, m)
@@ -75,7 +78,10 @@ function createImagePodSteps(o: Observed, m: ObservedMember): Step[] {
   return [...deleteImagePodSteps(m), { kind: 'CreateImagePod', member, pod, ...unscheduledOn(m, node) }];
 }
 
-/** The field `unscheduledOn` of the step CreateImagePod: the node on which the previous image check Pod was not scheduled. Otherwise empty. */
+/**
+ * The field `unscheduledOn` of the step CreateImagePod: the node on which the previous image check Pod was not
+ * scheduled. Otherwise empty.
+ */
 const unscheduledOn = ({ imagePod }: ObservedMember, node: string) =>
   imagePod?.isUnscheduled === true ? { unscheduledOn: node } : {};
 
@@ -85,7 +91,10 @@ const needsImagePod = (o: Observed, m: ObservedMember): boolean =>
     ? imageCheckBlocker(o, m) === undefined
     : !areImagesVerified(o, m) && isImagePodRetryDue(o, m.imagePod);
 
-/** Whether to recreate a failed image Pod. It stays for 10 s at first, later for 5 minutes, so that Pods are not created in a tight loop. */
+/**
+ * Whether to recreate a failed image Pod. It stays for 10 s at first, later for 5 minutes, so that Pods are not created
+ * in a tight loop.
+ */
 function isImagePodRetryDue({ now }: Observed, { deleting, failed, createdAt, triedSince }: ImagePodFacts): boolean {
   const pauseMs = now - triedSince < imagePodTimeoutMs ? 10_000 : 300_000;
   return !deleting && failed !== undefined && now - createdAt >= pauseMs;

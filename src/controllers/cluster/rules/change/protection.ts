@@ -1,4 +1,5 @@
-// An admission policy, which is installed beside the operator, enforces `deletionProtection`. The operator only says where it is missing.
+// An admission policy, which is installed beside the operator, enforces `deletionProtection`. The operator only says
+// where it is missing.
 import { protectionPolicy } from '../../../../crd/labels.ts';
 import { wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';

@@ -1,15 +1,18 @@
-// The rolling update: changes members to the current spec and version, one at a time, the leader last. A member gets a new image in its
-// Pod, other resources in its Pod, or a new Pod.
+// The rolling update: changes members to the current spec and version, one at a time, the leader last. A member gets a
+// new image in its Pod, other resources in its Pod, or a new Pod.
 // Danger avoided: a wrong change, or one restart too many, costs quorum. So each restart needs all other voters healthy
 // and connected.
 //
 // A rollout waits for the first of these:
 // 1. An earlier rule that acts, pauses the cluster, or lacks one of the needs of this rule (plan.ts).
-// 2. `rollout.paused`, members that join or leave, or a voter that is not well, is not compared or has failed with the new spec (below).
+// 2. `rollout.paused`, members that join or leave, or a voter that is not well, is not compared or has failed with the
+//    new spec (below).
 // 3. A maintenance window (gates/restart.ts).
-// 4. The steps before another version, the check of images, and the snapshot before (gates/version-gate.ts, gates/images.ts).
+// 4. The steps before another version, the check of images, and the snapshot before (gates/version-gate.ts,
+//    gates/images.ts).
 // 5. A quorum without the member, and the connections of the others (below).
-// 6. A cordoned node, the PodDisruptionBudget (gates/restart.ts), and the transfer of leadership (gates/leader-transfer.ts).
+// 6. A cordoned node, the PodDisruptionBudget (gates/restart.ts), and the transfer of leadership
+//    (gates/leader-transfer.ts).
 // 7. A dry run of the new Pod (steps/member.ts), and the withdrawal from the client Service (gates/withdrawal.ts).
 //
 // A resize waits only for 1 and for `rollout.paused`, unless it lowers the memory limit (gates/resize.ts).
@@ -92,7 +95,10 @@ const advanceRollout = (o: Observed, behind: readonly ObservedMember[]): RuleVer
   snapshotGate(o) ??
   updateNextMember(o, behind);
 
-/** Stalls a rollout whose canary member did not start with the new spec, and was replaced. All members run, but the next one would fail too. */
+/**
+ * Stalls a rollout whose canary member did not start with the new spec, and was replaced. All members run, but the next
+ * one would fail too.
+ */
 function stallOnFailedTrial(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const trial = trialOf(o);
   if (trial === undefined || o.members.some((m) => isVoter(m) && m.name === trial.member)) return undefined;
@@ -143,7 +149,10 @@ function waitIfWindowClosed(o: Observed, behind: readonly ObservedMember[]): Rul
   return waitForMaintenanceWindow(o, `${describeRestartCause(o, behind)} ${waiting}`, meanwhile);
 }
 
-/** Waits for the last restart, which can still fail although all members have the current spec. Stalls if a member runs a wrong version. */
+/**
+ * Waits for the last restart, which can still fail although all members have the current spec. Stalls if a member runs
+ * a wrong version.
+ */
 function waitForLastRestart(o: Observed, voters: readonly ObservedMember[]): RuleVerdict | undefined {
   const wrong = voters.filter((m) => describeVersionMismatch(o, m) !== undefined);
   if (wrong.length > 0) {
@@ -155,7 +164,10 @@ function waitForLastRestart(o: Observed, voters: readonly ObservedMember[]): Rul
   return wait('RollingOut', `All members have the new spec. The rollout waits for ${formatUnreadyMembers(o, last)}.`);
 }
 
-/** Holds back restarts while members join or leave: those that are about to leave need no restart. Other rules report who joins and who leaves. */
+/**
+ * Holds back restarts while members join or leave: those that are about to leave need no restart. Other rules report
+ * who joins and who leaves.
+ */
 function waitForMembershipChanges(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const isMoving = o.members.some(isLearner) || newMembers(o).length > 0 || leavingMembers(o).size > 0;
   if (!isMoving && voterCount(o) === wantedSize(o)) return undefined;
@@ -164,7 +176,10 @@ function waitForMembershipChanges(o: Observed, behind: readonly ObservedMember[]
   });
 }
 
-/** Holds back the next restart until all voters are well. Only one member can be down at a time, and that must be the member that restarts. */
+/**
+ * Holds back the next restart until all voters are well. Only one member can be down at a time, and that must be the
+ * member that restarts.
+ */
 function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const unready = o.members.filter(
     (m) => isVoter(m) && !(isServingAndCaughtUp(o, m) && (areContainersReady(m) || canSkipReadyWait(o, m))),
@@ -209,10 +224,16 @@ function describeUnreadiness(o: Observed, m: ObservedMember): string {
 /** Whether the Pod has a new image, and the kubelet has not ended the old container yet. */
 const isPodChanging = (m: ObservedMember): boolean => m.pod?.changing === true;
 
-/** Whether the Pod's containers are ready. With the readiness gate, which `isServingAndCaughtUp` checks, the kubelet reports Ready a second later. */
+/**
+ * Whether the Pod's containers are ready. With the readiness gate, which `isServingAndCaughtUp` checks, the kubelet
+ * reports Ready a second later.
+ */
 const areContainersReady = (m: ObservedMember): boolean => m.pod?.containersReady === true;
 
-/** Whether the member is healthy, in quorum, compared, caught up and on the right version, as etcd reports it. The kubelet can still say that the Pod is not ready. */
+/**
+ * Whether the member is healthy, in quorum, compared, caught up and on the right version, as etcd reports it. The
+ * kubelet can still say that the Pod is not ready.
+ */
 const isServingAndCaughtUp = (o: Observed, m: ObservedMember): boolean =>
   isHealthy(m) &&
   m.pod?.deleting === false &&
@@ -223,8 +244,9 @@ const isServingAndCaughtUp = (o: Observed, m: ObservedMember): boolean =>
   (lagOf(o, m) ?? Infinity) <= caughtUpLagEntries;
 
 /**
- * Whether the rollout may go on before this updated member's Pod is Ready. A kubelet reports Ready a second or two after etcd answers. The operator does
- * not wait for that if clients still reach another member. But the first member with the new spec must prove that the kubelet will report it as Ready.
+ * Whether the rollout may go on before this updated member's Pod is Ready. A kubelet reports Ready a second or two
+ * after etcd answers. The operator does not wait for that if clients still reach another member. But the first member
+ * with the new spec must prove that the kubelet will report it as Ready.
  */
 function canSkipReadyWait(o: Observed, m: ObservedMember): boolean {
   const others = o.members.filter((other) => isVoter(other) && other !== m);
@@ -236,7 +258,10 @@ function canSkipReadyWait(o: Observed, m: ObservedMember): boolean {
   );
 }
 
-/** Whether the member would pass the kubelet's probes: the operator has just read metrics from the probed port, and the probes fit its etcd version. */
+/**
+ * Whether the member would pass the kubelet's probes: the operator has just read metrics from the probed port, and the
+ * probes fit its etcd version.
+ */
 const answersProbes = (m: ObservedMember): boolean =>
   reachableAnswerOf(m)?.activePeers !== undefined && m.pod?.needsProbes !== true;
 
@@ -257,8 +282,8 @@ const isReachableButUnhealthy = (o: Observed, m: ObservedMember): boolean =>
   m.answer.reachable && hasTimerLasted(o, unhealthyTimer(m), unhealthyBeforeRestartMs);
 
 /**
- * Whether the member has been down for 30 s on a live node, and needs a new Pod. That is created at once, and its age then shows that the member was
- * down before.
+ * Whether the member has been down for 30 s on a live node, and needs a new Pod. That is created at once, and its age
+ * then shows that the member was down before.
  */
 function isDownAndNeedsNewPod(o: Observed, m: ObservedMember): boolean {
   const version = versionAllowedNow(o, m);
@@ -273,8 +298,8 @@ function isDownAndNeedsNewPod(o: Observed, m: ObservedMember): boolean {
 }
 
 /**
- * The steps that update the member. None while it has to wait for its next version, and none if a new Pod would lose data in memory: another member
- * replaces this one.
+ * The steps that update the member. None while it has to wait for its next version, and none if a new Pod would lose
+ * data in memory: another member replaces this one.
  */
 function memberUpdateSteps(o: Observed, m: ObservedMember, end: EndPod): readonly Step[] {
   const version = versionAllowedNow(o, m);
@@ -314,7 +339,10 @@ const resizeOrRestart = (o: Observed, m: ObservedMember, behind: readonly Observ
       transferLeadershipBefore(o, m, 'is restarted') ??
       restartNow(o, m, behind));
 
-/** The end of the status sentence on why a member restarts: for a new spec or etcd version, on request, or to defragment. */
+/**
+ * The end of the status sentence on why a member restarts: for a new spec or etcd version, on request, or to
+ * defragment.
+ */
 const describeRestartPurpose = (o: Observed, m: ObservedMember): string => {
   if (!isBehindSpec(o, m))
     return isRestartRequested(o, m) ? `as ${formatRestartRequester(o)}` : 'to defragment its database';

@@ -26,7 +26,9 @@ import { grownSizeOf } from '../../observed/grown-size.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-/** The rule that expands the members' volumes to the size in the spec, and reports storage that cannot change in place. */
+/**
+ * The rule that expands the members' volumes to the size in the spec, and reports storage that cannot change in place.
+ */
 export const storageRule: Rule = {
   name: 'storage',
   does: 'Grows volumes to the size in the spec, one at a time.',
@@ -41,7 +43,10 @@ export const storageRule: Rule = {
   },
 };
 
-/** Whether the storage rule considers this member's PVC: it is intact, and the member stays, or leaves because its storage must be replaced. */
+/**
+ * Whether the storage rule considers this member's PVC: it is intact, and the member stays, or leaves because its
+ * storage must be replaced.
+ */
 function hasRelevantVolume(o: Observed, m: ObservedMember): boolean {
   const { claim, latch } = m;
   if (claim === undefined || claim.deleting || latch.removed !== undefined || isFormerMember(o, m)) return false;
@@ -52,8 +57,8 @@ function hasRelevantVolume(o: Observed, m: ObservedMember): boolean {
 }
 
 /**
- * Reports members whose storage differs from the spec, and cannot be changed in place. The rules `departures` and `scale` report members that are being
- * replaced. No other volume grows meanwhile: the driver could fail there as well.
+ * Reports members whose storage differs from the spec, and cannot be changed in place. The rules `departures` and
+ * `scale` report members that are being replaced. No other volume grows meanwhile: the driver could fail there as well.
  */
 function reportUnchangeableVolumes(o: Observed, fixed: readonly ObservedMember[]): RuleVerdict | undefined {
   const why = describeStorageMismatch(o, fixed);
@@ -74,8 +79,8 @@ function describeStorageMismatch(o: Observed, members: readonly ObservedMember[]
 }
 
 /**
- * Reports a replacement that waits for a pause, a downgrade or a maintenance window. Other rules report one that waits for a version, an image, or
- * another member.
+ * Reports a replacement that waits for a pause, a downgrade or a maintenance window. Other rules report one that waits
+ * for a version, an image, or another member.
  */
 function waitForVolumeReplacement(o: Observed, why: string): RuleVerdict | undefined {
   if (o.cluster.spec.rollout.paused)
@@ -91,8 +96,8 @@ function waitForVolumeReplacement(o: Observed, why: string): RuleVerdict | undef
 }
 
 /**
- * Waits for volume expansions in progress. No member restarts until its volume has grown, or it would restart twice. Exception: a file system that grows
- * with a new Pod, which the rule `rollout` creates.
+ * Waits for volume expansions in progress. No member restarts until its volume has grown, or it would restart twice.
+ * Exception: a file system that grows with a new Pod, which the rule `rollout` creates.
  */
 function waitForVolumeExpansion(o: Observed, small: readonly MemberWithClaim[]): RuleVerdict | undefined {
   const asked = small.filter(({ claim }) => isSizeRequested(o.cluster.spec, claim));
@@ -116,7 +121,10 @@ function describeExpansionProgress(o: Observed, m: MemberWithClaim): string {
   return `The kubelet grows the file system of ${m.name} to ${size}`;
 }
 
-/** Expands one volume, that of the leader last. While a member is down, only its own volume grows: it is perhaps full, and the reason. */
+/**
+ * Expands one volume, that of the leader last. While a member is down, only its own volume grows: it is perhaps full,
+ * and the reason.
+ */
 function expandNextVolume(o: Observed, small: readonly MemberWithClaim[], count: number): RuleVerdict | undefined {
   const toAsk = small.filter(({ claim }) => !isSizeRequested(o.cluster.spec, claim));
   const down = presumedVoters(o).filter((m) => !isHealthy(m));

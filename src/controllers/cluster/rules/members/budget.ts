@@ -1,5 +1,5 @@
-// The PodDisruptionBudget leaves a quorum of the voters that exist, not of the wanted size. It rises before a learner becomes
-// a voter, and falls after a removal.
+// The PodDisruptionBudget leaves a quorum of the voters that exist, not of the wanted size. It rises before a learner
+// becomes a voter, and falls after a removal.
 import { labels } from '../../../../crd/labels.ts';
 import { quorumSize } from '../../../../etcd/quorum.ts';
 import type { DisruptionBudgetObject } from '../../../../kube/objects.ts';
@@ -28,8 +28,8 @@ export const budgetRule: Rule = {
 };
 
 /**
- * The number of voters, plus a learner that is about to be promoted. One that still catches up does not count, because the budget would block drains for
- * that time. Once raised, the budget stays until the learner votes or leaves.
+ * The number of voters, plus a learner that is about to be promoted. One that still catches up does not count, because
+ * the budget would block drains for that time. Once raised, the budget stays until the learner votes or leaves.
  */
 function expectedVoterCount(o: Observed): number {
   const voters = voterCount(o);

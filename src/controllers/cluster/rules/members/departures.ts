@@ -1,5 +1,5 @@
-// Removes voters. Those that never come back leave when a replacement is ready. Those that still serve leave when enough others vote.
-// Each removal changes quorum, so all checks are about the cluster after it.
+// Removes voters. Those that never come back leave when a replacement is ready. Those that still serve leave when
+// enough others vote. Each removal changes quorum, so all checks are about the cluster after it.
 import { failuresTolerated, mayRemoveVoter } from '../../../../etcd/quorum.ts';
 import { isAlarmRaised } from '../../assess/alarms.ts';
 import { otherUnhealthyVoters } from '../../assess/comparison.ts';
@@ -67,7 +67,10 @@ export const departuresRule: Rule = {
   },
 };
 
-/** Clears the removal note of members that no longer have to leave. Otherwise a later removal by hand would look like one by the operator. */
+/**
+ * Clears the removal note of members that no longer have to leave. Otherwise a later removal by hand would look like
+ * one by the operator.
+ */
 function cancelRemovals(o: Observed): RuleVerdict | undefined {
   const kept = o.members.filter(
     (m) => m.listed !== undefined && m.latch.removed !== undefined && !leavingMembers(o).has(m),
@@ -93,7 +96,10 @@ function removeLostVoter(o: Observed): RuleVerdict | undefined {
   return waitForReplacement(o, first, others, `The operator removes ${first.name} when the replacement is ready.`);
 }
 
-/** The wait until a new member is ready to replace the voter `first`. Its message has the cause for that voter only, and just names the others. */
+/**
+ * The wait until a new member is ready to replace the voter `first`. Its message has the cause for that voter only, and
+ * just names the others.
+ */
 function waitForReplacement(
   o: Observed,
   first: ObservedMember,
@@ -109,8 +115,8 @@ function waitForReplacement(
 }
 
 /**
- * Whether the other voters are a quorum. Only those that are seen to run count: a member without a PVC that the operator cannot reach possibly still
- * runs, and the others need it.
+ * Whether the other voters are a quorum. Only those that are seen to run count: a member without a PVC that the
+ * operator cannot reach possibly still runs, and the others need it.
  */
 function hasQuorumWithout(o: Observed, m: ObservedMember): boolean {
   const rest = o.members.filter((other) => isVoter(other) && other !== m);
@@ -118,8 +124,8 @@ function hasQuorumWithout(o: Observed, m: ObservedMember): boolean {
 }
 
 /**
- * Whether the member is healthy, or a healthy voter reports a connection to it. A voter still reports a peer on a lost node as connected, so that does
- * not count.
+ * Whether the member is healthy, or a healthy voter reports a connection to it. A voter still reports a peer on a lost
+ * node as connected, so that does not count.
  */
 const isSeenToRun = (o: Observed, m: ObservedMember): boolean =>
   isHealthy(m) || (!isOnDeadNode(o, m) && healthyVoters(o).some((v) => isDisconnected(o, v, m) === false));
@@ -132,8 +138,9 @@ function waitForQuorum(o: Observed, m: ObservedMember): RuleVerdict {
 }
 
 /**
- * Whether a lost voter may be removed now: its replacement is ready, or none is needed. If voters are missing anyway, ready members fill these places
- * first. But not if etcd accepts no member, because too many are down: then the lost member must leave first.
+ * Whether a lost voter may be removed now: its replacement is ready, or none is needed. If voters are missing anyway,
+ * ready members fill these places first. But not if etcd accepts no member, because too many are down: then the lost
+ * member must leave first.
  */
 function canRemoveLostNow(o: Observed): boolean {
   if (voterCount(o) > wantedSize(o)) return true;
@@ -147,7 +154,8 @@ function canRemoveLostNow(o: Observed): boolean {
 /** Removes a voter with wrong data when that is safe. It goes before members that leave for other reasons. */
 function removeCorruptVoter(o: Observed): RuleVerdict | undefined {
   const [first, ...others] = [...corruptVoters(o)].sort(byRemovalOrder(o));
-  // The rules for learners first remove a learner that received wrong data. Later, nothing would show that its data is wrong.
+  // The rules for learners first remove a learner that received wrong data. Later, nothing would show that its data is
+  // wrong.
   const hasCopy = o.members.some(isLearner) && isLearnerDataSuspect(o);
   if (first === undefined || hasCopy) return undefined;
   const unwell = otherUnhealthyVoters(o, corruptVoters(o));
@@ -188,7 +196,10 @@ function isReplacementReady(o: Observed, m: ObservedMember): boolean {
 const replacementConditionClause = (o: Observed, m: ObservedMember): string =>
   isRemovedBeforeReplacement(o, m) ? 'is ready' : 'is a voter';
 
-/** Postpones a voter's removal by one observation after a leader change: a write can still be on its way to the old leader. */
+/**
+ * Postpones a voter's removal by one observation after a leader change: a write can still be on its way to the old
+ * leader.
+ */
 function waitForNewLeader(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const leader = leaderOf(o);
   if (leader === undefined || timerStartedAt(o, leadsTimer(leader)) !== undefined) return undefined;
@@ -283,7 +294,10 @@ const stopRemoved = (o: Observed, m: ObservedMember): Step[] =>
 const relabelAsLearner = (m: ObservedMember): Step[] =>
   m.pod?.role === 'voter' && isHealthy(m) ? setRole(m, 'learner') : [];
 
-/** Returns leaving voters into the PodDisruptionBudget when a refused removal must wait. Otherwise a drain could evict them while quorum needs them. */
+/**
+ * Returns leaving voters into the PodDisruptionBudget when a refused removal must wait. Otherwise a drain could evict
+ * them while quorum needs them.
+ */
 function relabelAsVoters(o: Observed): RuleVerdict | undefined {
   const outside = healthyVoters(o).filter((m) => m.pod?.role === 'learner' && leavingMembers(o).has(m));
   const steps = outside.flatMap((m) => setRole(m, 'voter'));

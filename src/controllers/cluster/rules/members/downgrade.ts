@@ -39,7 +39,10 @@ export const downgradeRule: Rule = {
   },
 };
 
-/** Whether the operator may cancel the downgrade: it is its own, wanted, or done. etcd ends a finished one only when every member answers. */
+/**
+ * Whether the operator may cancel the downgrade: it is its own, wanted, or done. etcd ends a finished one only when
+ * every member answers.
+ */
 const isCancellable = (o: Observed, to: string): boolean =>
   isOwnDowngrade(o, to) || isDowngradeWanted(o, to) || isDowngradeDone(o, to);
 
@@ -71,8 +74,8 @@ const isDowngradeWanted = (o: Observed, to: string): boolean => {
 };
 
 /**
- * Reports members that get only the new image during the downgrade. A member in memory loses its data with its Pod, so it keeps its Pod until
- * replacements can join.
+ * Reports members that get only the new image during the downgrade. A member in memory loses its data with its Pod, so
+ * it keeps its Pod until replacements can join.
  */
 function reportImageOnlyUpdate(o: Observed, to: string): Held | undefined {
   const inMemory = o.members.filter((m) => isVoter(m) && isPostponed(o, m));
@@ -91,8 +94,8 @@ const isDowngradeDone = (o: Observed, to: string): boolean =>
   );
 
 /**
- * The value of `status.downgrade`: the downgrade that this operator has enabled, or is about to enable. It is kept until every voter reports that none
- * is enabled.
+ * The value of `status.downgrade`: the downgrade that this operator has enabled, or is about to enable. It is kept
+ * until every voter reports that none is enabled.
  */
 export function downgradeStatusOf(o: Observed, orders: string | undefined): string | undefined {
   const before = o.cluster.status?.downgrade;

@@ -34,7 +34,10 @@ import { isFailing } from '../../assess/degraded/incidents.ts';
 import { describeNextMitigation } from '../../gates/degraded.ts';
 import { activeVoterCount, isAnnouncingVoter } from '../../assess/announcement.ts';
 
-/** The rule that reports unhealthy voters, the remaining fault tolerance, and when they are replaced. It changes nothing. */
+/**
+ * The rule that reports unhealthy voters, the remaining fault tolerance, and when they are replaced. It changes
+ * nothing.
+ */
 export const healthRule: Rule = {
   name: 'health',
   does: 'Says which member is down, how many more the cluster can lose, and when the member is replaced.',
@@ -76,7 +79,10 @@ function describeFaultTolerance(o: Observed): string {
   return `The cluster works, and can lose ${String(more)} more ${more === 1 ? 'member' : 'members'}.`;
 }
 
-/** What happens next to the unhealthy members, and what the user can do. The time of a replacement is in `untilTime`, so the text stays the same. */
+/**
+ * What happens next to the unhealthy members, and what the user can do. The time of a replacement is in `untilTime`, so
+ * the text stays the same.
+ */
 function outlookOf(o: Observed, unhealthy: readonly ObservedMember[]): Pick<Held, 'next' | 'action'> {
   const all = unhealthyMemberCases.flatMap((outlook) => {
     const members = unhealthy.filter((m) => unhealthyMemberCases.find(({ is }) => is(o, m)) === outlook);
@@ -97,7 +103,10 @@ interface UnhealthyMemberCase {
   ) => { readonly next: string; readonly action?: string };
 }
 
-/** The kinds of unhealthy members, each with the status texts on what happens next. The first that applies to a member counts. */
+/**
+ * The kinds of unhealthy members, each with the status texts on what happens next. The first that applies to a member
+ * counts.
+ */
 const unhealthyMemberCases: readonly UnhealthyMemberCase[] = [
   {
     is: (_, m) => exitedOnInconsistentData(m),

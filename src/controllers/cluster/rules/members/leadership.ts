@@ -1,4 +1,5 @@
-// Transfers leadership away from unsuitable members. A transfer takes milliseconds, and an election stops writes for about a second.
+// Transfers leadership away from unsuitable members. A transfer takes milliseconds, and an election stops writes for
+// about a second.
 // Why a leader that is mistaken about a voter hands over: docs/decisions/0006-when-a-member-is-connected.md
 import { quorumSize, unhealthyClusterMessage } from '../../../../etcd/quorum.ts';
 import { isDataSuspect, votersWithRightData } from '../../assess/comparison.ts';
@@ -63,7 +64,10 @@ function moveLeaderOnRequest(o: Observed, leader: ObservedMember, isFit: Candida
   return withLowPriority(act('MovingLeader', message, [moveLeaderTo(next, leader)]));
 }
 
-/** Moves leadership off a slow member, or to one that reaches a partitioned member. The note comes first, so the limit holds. */
+/**
+ * Moves leadership off a slow member, or to one that reaches a partitioned member. The note comes first, so the limit
+ * holds.
+ */
 function moveLeaderForSuspect(o: Observed, leader: ObservedMember): Act | undefined {
   const suspect = suspectNeedingMove(o, leader);
   if (suspect === undefined) return undefined;
@@ -75,7 +79,9 @@ function moveLeaderForSuspect(o: Observed, leader: ObservedMember): Act | undefi
   return move && withLowPriority(actIfAny(move.reason, move.message, [...note, ...move.steps]));
 }
 
-/** Narrows a filter to members that cause no degradation as the leader. Otherwise two transfers would undo each other. */
+/**
+ * Narrows a filter to members that cause no degradation as the leader. Otherwise two transfers would undo each other.
+ */
 const andFit =
   (filter: CandidateFilter): CandidateFilter =>
   (o, next) =>
@@ -89,7 +95,10 @@ const reachesQuorum: CandidateFilter = (o, next) =>
 /** Whether a member is suitable as the next leader. */
 type CandidateFilter = (o: Observed, next: ObservedMember) => boolean;
 
-/** Transfers leadership to the best suitable candidate, if a cause (`why`) is given. It has low priority: a transfer that fails must not stop a repair. */
+/**
+ * Transfers leadership to the best suitable candidate, if a cause (`why`) is given. It has low priority: a transfer
+ * that fails must not stop a repair.
+ */
 function moveLeaderIfNeeded(o: Observed, leader: ObservedMember, why: string | undefined, isFit: CandidateFilter) {
   const [next] =
     why === undefined ? [] : leaderCandidates(o, leader).filter((m) => m.pod?.inQuorum === true && isFit(o, m));
@@ -105,7 +114,10 @@ const cordonedLeaderCause = (o: Observed, leader: ObservedMember): string | unde
 /** Whether a candidate for a leadership transfer is on a node that is not cordoned. */
 const isOnSchedulableNode: CandidateFilter = (o, next) => !isOnCordonedNode(o, next);
 
-/** The cause for a transfer if the leader has wrong data. Not while there is a learner: it has possibly received that data, and leaves first. */
+/**
+ * The cause for a transfer if the leader has wrong data. Not while there is a learner: it has possibly received that
+ * data, and leaves first.
+ */
 const corruptLeaderCause = (o: Observed, leader: ObservedMember): string | undefined =>
   corruptVoters(o).includes(leader) && !o.members.some(isLearner) ? 'most voters have other data' : undefined;
 
@@ -113,8 +125,8 @@ const corruptLeaderCause = (o: Observed, leader: ObservedMember): string | undef
 const hasMajorityData: CandidateFilter = (o, next) => votersWithRightData(o).includes(next);
 
 /**
- * The cause for a transfer if the leader wrongly reports healthy voters as disconnected. It cannot hand over to them when it stops, and etcd refuses to
- * add members meanwhile.
+ * The cause for a transfer if the leader wrongly reports healthy voters as disconnected. It cannot hand over to them
+ * when it stops, and etcd refuses to add members meanwhile.
  */
 function falseDisconnectCause(o: Observed, leader: ObservedMember): string | undefined {
   const peers = healthyVoters(o).filter((m) => leaderSeesAsInactive(o, leader, m));
@@ -122,9 +134,10 @@ function falseDisconnectCause(o: Observed, leader: ObservedMember): string | und
 }
 
 /**
- * Restarts a voter that the leader wrongly reports as disconnected. If no candidate sees all others as connected, another leader does not help, and etcd
- * refuses to add or remove members for ever. Only a restart makes new connections. With two voters it costs quorum for some seconds, which no PodDisruptionBudget
- * allows: so this is a deletion, not an eviction.
+ * Restarts a voter that the leader wrongly reports as disconnected. If no candidate sees all others as connected,
+ * another leader does not help, and etcd refuses to add or remove members for ever. Only a restart makes new
+ * connections. With two voters it costs quorum for some seconds, which no PodDisruptionBudget allows: so this is a
+ * deletion, not an eviction.
  */
 function restartToReconnect(o: Observed, leader: ObservedMember) {
   if (!isMembershipChangeRefused(o)) return undefined;
@@ -136,15 +149,15 @@ function restartToReconnect(o: Observed, leader: ObservedMember) {
     `The operator restarts ${peer.name} for new connections: ${leader.name} wrongly reports it as disconnected, ` +
     'so etcd refuses to change the membership.';
   const outage = voterCount(o) === 2 ? { next: 'The cluster accepts no writes for some seconds.' } : {};
-  // A refused removal has left its voter outside the PodDisruptionBudget, and quorum needs that voter during the restart.
-  // The deletion comes first: otherwise the budget would allow an eviction in between.
+  // A refused removal has left its voter outside the PodDisruptionBudget, and quorum needs that voter during the
+  // restart. The deletion comes first: otherwise the budget would allow an eviction in between.
   const relabel = healthyVoters(o).flatMap((m) => (m === peer ? [] : setRole(m, 'voter')));
   return actIfAny('ReconnectingMember', message, [...deletePod(peer), ...relabel], outage);
 }
 
 /**
- * Whether etcd has refused the last membership change because the leader lacks connections. It removes a disconnected voter without
- * counting them, so a restart does not help to remove one of two.
+ * Whether etcd has refused the last membership change because the leader lacks connections. It removes a disconnected
+ * voter without counting them, so a restart does not help to remove one of two.
  */
 const isMembershipChangeRefused = (o: Observed): boolean =>
   o.refused?.message.includes(unhealthyClusterMessage) === true &&

@@ -99,8 +99,9 @@ function waitForSecondCheck(o: Observed, m: ObservedMember): RuleVerdict | undef
 }
 
 /**
- * Waits for a learner that does not serve yet. A learner announces its address, and serves clients when it finds that in the raft log. For about half of
- * those that get a raft snapshot, the announcement is part of the snapshot. They announce again, by default after 7 s.
+ * Waits for a learner that does not serve yet. A learner announces its address, and serves clients when it finds that
+ * in the raft log. For about half of those that get a raft snapshot, the announcement is part of the snapshot. They
+ * announce again, by default after 7 s.
  */
 function waitForLearnerToServe(o: Observed, m: ObservedMember): RuleVerdict {
   const message = `The learner ${m.name} cannot become a voter yet: ${detailedMemberProblem(o, m)}.`;
@@ -115,8 +116,8 @@ function waitForLearnerToServe(o: Observed, m: ObservedMember): RuleVerdict {
 }
 
 /**
- * Writes a log entry for a silent learner. From 3.6 on, etcd can refuse its second announcement until the log has another entry. In an idle cluster none
- * follows. A promoted member needs none: its promotion is that entry.
+ * Writes a log entry for a silent learner. From 3.6 on, etcd can refuse its second announcement until the log has
+ * another entry. In an idle cluster none follows. A promoted member needs none: its promotion is that entry.
  */
 function writeEntryToUnblockLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const leader = leaderOf(o);
@@ -131,12 +132,15 @@ function writeEntryToUnblockLearner(o: Observed, m: ObservedMember): RuleVerdict
   );
 }
 
-/** How long the raft log must stand still before the operator writes an entry. The log of a busy cluster grows sooner. */
+/**
+ * How long the raft log must stand still before the operator writes an entry. The log of a busy cluster grows sooner.
+ */
 const idleLogMs = 3_000;
 
 /**
- * No entry is written for a learner that has been silent for this long. One entry is enough. If it did not help, the learner has another problem. On a
- * busy machine, and while the plan waits for a person, ten seconds can pass between two observations. So a shorter time would leave out the entry.
+ * No entry is written for a learner that has been silent for this long. One entry is enough. If it did not help, the
+ * learner has another problem. On a busy machine, and while the plan waits for a person, ten seconds can pass between
+ * two observations. So a shorter time would leave out the entry.
  */
 const unblockLearnerTimeoutMs = 30_000;
 
@@ -148,14 +152,20 @@ function describeLearnerOutlook({ cluster: { spec } }: Observed): string {
     : `If the learner makes no progress for ${replaceAfter}, the operator replaces it.`;
 }
 
-/** Adds the time at which the stuck learner is replaced. At the first observation without an answer, that is not known yet. */
+/**
+ * Adds the time at which the stuck learner is replaced. At the first observation without an answer, that is not known
+ * yet.
+ */
 function withReplacementDeadline(o: Observed, m: ObservedMember, held: Held): Held {
   const since = timerStartedAt(o, stuckTimer(m));
   const after = replaceAfterMs(o.cluster.spec);
   return since === undefined || after === undefined ? held : waitUntil(since + after, held);
 }
 
-/** Rounds to one significant digit: the exact number changes at every observation, and each change would be another write of the status. */
+/**
+ * Rounds to one significant digit: the exact number changes at every observation, and each change would be another
+ * write of the status.
+ */
 const formatApproximateCount = (entries: number): string => String(Number(entries.toPrecision(1)));
 
 /** Whether the learner was already caught up at the previous observation. */
@@ -165,8 +175,9 @@ function wasCaughtUp(o: Observed, m: ObservedMember): boolean {
 }
 
 /**
- * Restarts a learner once if its etcd would refuse auth tokens. As one of two voters it could not restart without an outage. Not in memory, where it would
- * lose its data, and not beside a corrupt voter, which would fail its check at boot.
+ * Restarts a learner once if its etcd would refuse auth tokens. As one of two voters it could not restart without an
+ * outage. Not in memory, where it would lose its data, and not beside a corrupt voter, which would fail its check at
+ * boot.
  */
 function restartBeforePromotion(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const { pod, latch } = m;
@@ -179,7 +190,9 @@ function restartBeforePromotion(o: Observed, m: ObservedMember): RuleVerdict | u
   return act('RestartingLearner', message, [...record, { kind: 'DeletePod', member: m.name, uid: pod.uid }]);
 }
 
-/** Postpones the promotion while too few voters are healthy, or while a second voter would have no third member ready. */
+/**
+ * Postpones the promotion while too few voters are healthy, or while a second voter would have no third member ready.
+ */
 function waitForSafePromotion(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const total = voterCount(o);
   const healthy = healthyVoters(o).length;
@@ -206,8 +219,8 @@ function describeThirdMember(o: Observed): string {
 }
 
 /**
- * Postpones the promotion of a second voter until the leader reports a connection to it. In an idle cluster, a learner that is cut off looks
- * caught up. As one of two voters it would stop all writes at once.
+ * Postpones the promotion of a second voter until the leader reports a connection to it. In an idle cluster, a learner
+ * that is cut off looks caught up. As one of two voters it would stop all writes at once.
  */
 function waitForConnection(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const leader = leaderOf(o);

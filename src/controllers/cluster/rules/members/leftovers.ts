@@ -29,8 +29,8 @@ export const leftoversRule: Rule = {
 };
 
 /**
- * Whether only objects are left that cannot become a member: a ticket, a Service, or a Pod whose PVC is deleted. A Pod with data in memory has no PVC,
- * and does not count.
+ * Whether only objects are left that cannot become a member: a ticket, a Service, or a Pod whose PVC is deleted. A Pod
+ * with data in memory has no PVC, and does not count.
  */
 const isOrphan = ({ listed, claim, claimGone, pod }: ObservedMember): boolean =>
   listed === undefined && claim === undefined && (pod === undefined || (claimGone === true && pod.medium !== 'Memory'));
@@ -51,8 +51,8 @@ function cleanUpRemovedMember(o: Observed): RuleVerdict | undefined {
 }
 
 /**
- * The steps that delete Pod, ticket and Service. The reason is noted first: without Pod and ticket, only the note tells a removed member from one that
- * is down.
+ * The steps that delete Pod, ticket and Service. The reason is noted first: without Pod and ticket, only the note tells
+ * a removed member from one that is down.
  */
 function cleanupSteps(m: ObservedMember): readonly Step[] {
   const { claim } = m;
@@ -106,7 +106,10 @@ function describeClaimRetention(o: Observed, m: ObservedMember): { readonly next
   return { next: `The operator deletes the PVC when ${healthy}.` };
 }
 
-/** The removals whose PVC is deleted without waiting for healthy voters, each with its reason: no acknowledged write depends on that data. */
+/**
+ * The removals whose PVC is deleted without waiting for healthy voters, each with its reason: no acknowledged write
+ * depends on that data.
+ */
 const immediateDeletionMessages: Readonly<Partial<Record<RemovalReason, string>>> = {
   NeverJoined: 'The PVC never held data',
   NeverVoted: 'No write depends on the data of a learner, and storage.retention.whenReplaced is Delete',
@@ -148,7 +151,10 @@ function deleteLeftoverClaim(o: Observed): RuleVerdict | undefined {
 const retentionFieldOf = (m: ObservedMember): string =>
   `storage.retention.${recordedRemovalOf(m) === 'Scaled' ? 'whenScaled' : 'whenReplaced'}`;
 
-/** Whether the PVC may be deleted now. Not while a process can write to it. The data of a voter stays until as many healthy voters as wanted have it. */
+/**
+ * Whether the PVC may be deleted now. Not while a process can write to it. The data of a voter stays until as many
+ * healthy voters as wanted have it.
+ */
 function mayDeleteClaim(o: Observed, m: ObservedMember): boolean {
   if (m.claim === undefined || m.claim.deleting || m.pod !== undefined || !isClaimToBeDeleted(o, m)) return false;
   if (immediateDeletionMessages[recordedRemovalOf(m)] !== undefined) return true;

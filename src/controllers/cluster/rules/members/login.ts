@@ -1,6 +1,7 @@
-// Where members ask for no certificate, the operator has a user of its own. This rule gives it a password and the role root, restarts members
-// that asked for a certificate until then, and removes the user when nothing needs it any more.
-// Danger avoided: the role root for a password that somebody else knows. So the user gets its password first, and its role afterwards.
+// Where members ask for no certificate, the operator has a user of its own. This rule gives it a password and the role
+// root, restarts members that asked for a certificate until then, and removes the user when nothing needs it any more.
+// Danger avoided: the role root for a password that somebody else knows. So the user gets its password first, and its
+// role afterwards.
 import { operatorPasswordKey, tlsNames } from '../../../../crd/tls-names.ts';
 import { operatorUser, type AuthEntry } from '../../../../etcd/auth.ts';
 import { deepEqual } from '../../../../values/deep-equal.ts';
@@ -54,7 +55,10 @@ const hasAuthEntry = ({ auth }: Observed, entry: AuthEntry): boolean =>
 /** The name of the Secret with the password of the operator's user. */
 const operatorSecretName = (o: Observed): string => tlsNames(clusterName(o).name).login;
 
-/** A healthy voter with client TLS to send the calls to, preferably one that accepts certificates: a certificate works whatever happens to the user. */
+/**
+ * A healthy voter with client TLS to send the calls to, preferably one that accepts certificates: a certificate works
+ * whatever happens to the user.
+ */
 function memberForLoginCalls(o: Observed): ObservedMember | undefined {
   const open = healthyVoters(o).filter((m) => currentTLS(m).client !== 'Off' && m.answer.asksForUser !== true);
   return o.auth === undefined ? undefined : (open.find((m) => !runsWithoutClientCertAuth(m)) ?? open[0]);
@@ -80,7 +84,10 @@ const createOperatorSecret = (o: Observed): RuleVerdict => ({
   ),
 });
 
-/** Stalls if etcd refuses the password. A Secret without a usable password is replaced if the operator created it, and stalls otherwise. */
+/**
+ * Stalls if etcd refuses the password. A Secret without a usable password is replaced if the operator created it, and
+ * stalls otherwise.
+ */
 function handleUnusablePassword(o: Observed, { version, isOurs, uid }: OperatorSecretFacts): RuleVerdict | undefined {
   const secret = operatorSecretName(o);
   const refusal = o.earlier?.passwordsRefused?.find((each) => each.user === operatorUser && each.version === version);
@@ -121,8 +128,9 @@ function setUpOperatorUser(o: Observed, { version }: OperatorSecretFacts): RuleV
 }
 
 /**
- * The steps that create the operator's etcd user (`before` its password is set) and give it the role root (`after`). A user that somebody else
- * has created can be one that etcd gives no password. The operator replaces it, unless it depends on this user now.
+ * The steps that create the operator's etcd user (`before` its password is set) and give it the role root (`after`). A
+ * user that somebody else has created can be one that etcd gives no password. The operator replaces it, unless it
+ * depends on this user now.
  */
 function operatorUserSteps(
   o: Observed,
@@ -146,8 +154,8 @@ function operatorUserSteps(
 }
 
 /**
- * Restarts a member that still requires client certificates, once the operator has its password. No client uses the member, so this waits for no
- * maintenance window. Its vote counts, so all others must be healthy.
+ * Restarts a member that still requires client certificates, once the operator has its password. No client uses the
+ * member, so this waits for no maintenance window. Its vote counts, so all others must be healthy.
  */
 function restartForClients(o: Observed): RuleVerdict | undefined {
   const all = voters(o);
@@ -161,7 +169,10 @@ function restartForClients(o: Observed): RuleVerdict | undefined {
   return transferLeadershipBefore(o, m, 'is restarted') ?? actIfAny('RestartingMember', message, deletePod(m));
 }
 
-/** Removes the operator's user and its Secret. Not while a Pod is missing: a rollout has possibly not reached this member. */
+/**
+ * Removes the operator's user and its Secret. Not while a Pod is missing: a rollout has possibly not reached this
+ * member.
+ */
 function removeOperatorUser(o: Observed): RuleVerdict | undefined {
   const via = isAuthOn(o) ? memberForLoginCalls(o) : healthyVoters(o)[0];
   if (o.auth === undefined || via === undefined || o.members.some(({ pod }) => pod === undefined)) return undefined;

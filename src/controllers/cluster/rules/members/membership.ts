@@ -9,7 +9,9 @@ import { act, stalled, wait, waitUntil, type Rule, type RuleVerdict } from '../.
 import type { ListedMember } from '../../observed/answer.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-/** The rule that stops membership changes while members disagree on the list, or it has members that another tool added. */
+/**
+ * The rule that stops membership changes while members disagree on the list, or it has members that another tool added.
+ */
 export const membershipRule: Rule = {
   name: 'membership',
   does: 'Stops changes while members answer different lists, and reports members that the operator did not create.',
@@ -21,8 +23,8 @@ export const membershipRule: Rule = {
 const lacksOneList = { lacks: ['one membership list'] } as const;
 
 /**
- * Reports members that answer different membership lists. A change reaches the members one after another. So members that disagree once are normal, and
- * members that disagree twice are a fault.
+ * Reports members that answer different membership lists. A change reaches the members one after another. So members
+ * that disagree once are normal, and members that disagree twice are a fault.
  */
 function reportDivergedLists(o: Observed): RuleVerdict | undefined {
   if (!o.membership.known || o.membership.disagreeing === undefined) return undefined;
@@ -45,12 +47,18 @@ function reportDivergedLists(o: Observed): RuleVerdict | undefined {
 const etcdctlPrefix = (o: Observed, pod: string): string =>
   `kubectl -n ${clusterName(o).namespace} exec ${pod} -c ${etcdContainerName} -- etcdctl`;
 
-/** How long an unstarted learner of another tool may stay: time for a person who adds it by hand, and then starts its process. */
+/**
+ * How long an unstarted learner of another tool may stay: time for a person who adds it by hand, and then starts its
+ * process.
+ */
 const strayLearnerTimeoutMs = 30_000;
 /** How long an unstarted learner of another tool may stay, as text for messages. */
 const strayLearnerTimeoutText = `${String(strayLearnerTimeoutMs / 1000)} s`;
 
-/** Removes a learner that another tool added, and that did not start in time. It has no data, and etcd allows no other learner beside it. */
+/**
+ * Removes a learner that another tool added, and that did not start in time. It has no data, and etcd allows no other
+ * learner beside it.
+ */
 function removeStrayLearner(o: Observed): RuleVerdict | undefined {
   const stray = o.foreign.find((m) => isStrayLearner(m) && hasTimerLasted(o, strayTimer(m), strayLearnerTimeoutMs));
   if (stray === undefined) return undefined;

@@ -1,4 +1,5 @@
-// Keeps the role label and the readiness gate of each Pod up to date. Services, the PodDisruptionBudget and drains read them.
+// Keeps the role label and the readiness gate of each Pod up to date. Services, the PodDisruptionBudget and drains read
+// them.
 import { metricsPort, peerPort } from '../../../../etcd/arguments.ts';
 import { quorumSize } from '../../../../etcd/quorum.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
@@ -48,7 +49,10 @@ function updateRolesAndGates(o: Observed): RuleVerdict | undefined {
   return actIfAny('UpdatingPods', message, steps);
 }
 
-/** Reports members whose readiness gate stays closed for lack of connections. Otherwise a cluster whose Services have no endpoints would look settled. */
+/**
+ * Reports members whose readiness gate stays closed for lack of connections. Otherwise a cluster whose Services have no
+ * endpoints would look settled.
+ */
 function waitForConnections(o: Observed): RuleVerdict | undefined {
   const apart = o.members.filter((m) => readinessGateOf(o, m) === notConnectedGate && m.pod?.deleting === false);
   const [first] = apart;
@@ -97,9 +101,9 @@ const openGate: ReadinessGate = {
 const closedGate = (reason: string, message: string): ReadinessGate => ({ inQuorum: false, reason, message });
 
 /**
- * The wanted readiness gate of a member. Clients can use a voter when no restart can start it on an empty disk: its ticket is voided. It must also be
- * connected to all healthy voters, because a drain then evicts the next member, and have the same data. In doubt the gate stays: during an election, or
- * when only the operator is cut off.
+ * The wanted readiness gate of a member. Clients can use a voter when no restart can start it on an empty disk: its
+ * ticket is voided. It must also be connected to all healthy voters, because a drain then evicts the next member, and
+ * have the same data. In doubt the gate stays: during an election, or when only the operator is cut off.
  */
 function readinessGateOf(o: Observed, m: ObservedMember): ReadinessGate {
   if (m.pod?.container.state !== 'running') return closedGate('NotRunning', 'The container does not run.');
@@ -114,8 +118,8 @@ function readinessGateOf(o: Observed, m: ObservedMember): ReadinessGate {
 }
 
 /**
- * A closed readiness gate if the member is no voter, is not recorded as started, has unverified data, or if authentication keeps clients out.
- * Undefined otherwise.
+ * A closed readiness gate if the member is no voter, is not recorded as started, has unverified data, or if
+ * authentication keeps clients out. Undefined otherwise.
  */
 function gateOfUnverifiedMember(o: Observed, m: ObservedMember): ReadinessGate | undefined {
   if (!isVoter(m)) return closedGate('NotVoter', 'The member is not a voter of the cluster.');
@@ -144,8 +148,8 @@ const notComparedGate = closedGate('NotCompared', 'The data of the member was no
 const notConnectedGate = closedGate('NotConnected', 'The member is not connected to all other healthy voters yet.');
 
 /**
- * Which healthy voters the member is not connected to, by its own report: its connections are new, go to the current addresses, and carry both
- * directions. The others possibly still report its old address.
+ * Which healthy voters the member is not connected to, by its own report: its connections are new, go to the current
+ * addresses, and carry both directions. The others possibly still report its old address.
  */
 function describeMissingConnections(o: Observed, m: ObservedMember): string | undefined {
   const others = healthyVoters(o).filter((other) => other !== m);

@@ -63,8 +63,8 @@ const scaleUp = (o: Observed, missing: number): RuleVerdict | undefined =>
   waitForDowngrade(o) ?? createNewMembers(o, missing) ?? addLearner(o);
 
 /**
- * Deletes new members that are unfit or spare. They become spare when the size is lowered, or when the member that they replace is healthy again. Those
- * that are not ready go first.
+ * Deletes new members that are unfit or spare. They become spare when the size is lowered, or when the member that they
+ * replace is healthy again. Those that are not ready go first.
  */
 function removeSpareMembers(o: Observed, count: number): RuleVerdict | undefined {
   const unwanted = [...newMembers(o)]
@@ -157,7 +157,10 @@ function addLearner(o: Observed): RuleVerdict | undefined {
   ]);
 }
 
-/** Waits for a new member to get ready, and stalls after minutes, because something is wrong then. New members follow each change of the spec. */
+/**
+ * Waits for a new member to get ready, and stalls after minutes, because something is wrong then. New members follow
+ * each change of the spec.
+ */
 function waitForNewMembers(o: Observed, coming: readonly ObservedMember[]): RuleVerdict {
   const message = `The operator cannot ${describeScalingGoal(o)} yet, because ${formatMembersNotInState('ready', o, coming)}.`;
   if (!coming.every((m) => isNewMemberOverdue(o, m))) return wait('WaitingForMembers', message);

@@ -1,4 +1,5 @@
-// The learner that is in the membership list, but has never joined. etcd accepts only one learner at a time, so it must start or leave.
+// The learner that is in the membership list, but has never joined. etcd accepts only one learner at a time, so it must
+// start or leave.
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { volumeLossReason } from '../../assess/data.ts';
 import { crashesOnSpec, isStuckLearner } from '../../assess/down.ts';
@@ -54,7 +55,10 @@ function removeUnstartedLearner(o: Observed, m: ObservedMember): RuleVerdict | u
   ]);
 }
 
-/** Notes NeverJoined on the PVC, which allows its deletion. A PVC with the ID of another member possibly has data, so it gets no such note. */
+/**
+ * Notes NeverJoined on the PVC, which allows its deletion. A PVC with the ID of another member possibly has data, so it
+ * gets no such note.
+ */
 function noteNeverJoined(m: ObservedMember): Step[] {
   if (m.claim?.deleting === true || m.latch.removed === 'NeverJoined' || hasOtherMemberID(m)) return [];
   return latchStep(m, { removed: 'NeverJoined' });
@@ -80,7 +84,10 @@ function unwantedLearnerCause(o: Observed, m: ObservedMember): string | undefine
   return (isStranded ? nodeProblem(o, m) : undefined) ?? departureOf(o, m)?.why;
 }
 
-/** Writes the ticket that starts the learner. It has exactly the current membership list: etcd exits when it starts with another one. */
+/**
+ * Writes the ticket that starts the learner. It has exactly the current membership list: etcd exits when it starts with
+ * another one.
+ */
 function startLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   if (m.pod === undefined || m.pod.deleting) return undefined;
   const wanted = joinTicket({
@@ -95,7 +102,10 @@ function startLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   return actIfAny('StartingLearner', `The operator starts the new member ${m.name} as a learner.`, steps);
 }
 
-/** The step that annotates a new learner's PVC with its member ID, the cluster ID and the storage UIDs, before etcd may start there. */
+/**
+ * The step that annotates a new learner's PVC with its member ID, the cluster ID and the storage UIDs, before etcd may
+ * start there.
+ */
 function latchIdentity(o: Observed, m: ObservedMember): Step[] {
   if (m.latch.memberID !== undefined || m.listed === undefined) return [];
   const clusterID = latchedClusterID(o);

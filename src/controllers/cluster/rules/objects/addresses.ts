@@ -1,7 +1,7 @@
-// The Service of each member. Its address stays when the member gets a new Pod, so other members reach the new Pod at once.
-// With the name of the Pod as peer URL, DNS would return the old address for up to 30 s, and a second new Pod in that time would cost quorum.
-// The peer URL is the name of the Service and not its address, so that a member can get another one. Clients use the names of the Pods: some
-// networks do not let a member call itself through its Service.
+// The Service of each member. Its address stays when the member gets a new Pod, so other members reach the new Pod at
+// once. With the name of the Pod as peer URL, DNS would return the old address for up to 30 s, and a second new Pod in
+// that time would cost quorum. The peer URL is the name of the Service and not its address, so that a member can get
+// another one. Clients use the names of the Pods: some networks do not let a member call itself through its Service.
 import { formatShortList } from '../../../../values/sentence.ts';
 import { mayHavePod } from '../../assess/data.ts';
 import { isFormerMember } from '../../assess/identity.ts';
@@ -27,7 +27,10 @@ export const addressesRule: Rule = {
   },
 };
 
-/** Whether the member needs its Service: not after it has left, and not while the operator deletes a member that never joined. */
+/**
+ * Whether the member needs its Service: not after it has left, and not while the operator deletes a member that never
+ * joined.
+ */
 const needsMemberService = (o: Observed, m: ObservedMember): boolean =>
   m.listed !== undefined ||
   (m.claim === undefined ? m.pod?.deleting === false && !isFormerMember(o, m) : mayHavePod(o, m));

@@ -1,4 +1,5 @@
-// Limits how many clusters are created at once: a new one gets no object until it has a slot. The folder scheduling/ assigns the slots.
+// Limits how many clusters are created at once: a new one gets no object until it has a slot. The folder scheduling/
+// assigns the slots.
 import { isHibernated } from '../../assess/wanted.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 

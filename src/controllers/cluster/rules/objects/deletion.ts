@@ -1,4 +1,5 @@
-// The deletion of a cluster: the operator deletes or keeps the PVCs, as the spec says at this moment. Kubernetes deletes the rest.
+// The deletion of a cluster: the operator deletes or keeps the PVCs, as the spec says at this moment. Kubernetes
+// deletes the rest.
 import { labels } from '../../../../crd/labels.ts';
 import { hasNoOwner } from '../../../../kube/objects.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
@@ -13,7 +14,10 @@ import type { Observed } from '../../observed/observed.ts';
 import { deleteClaim } from '../../steps/claim.ts';
 import { stepTargetOf } from '../../steps/step.ts';
 
-/** The rule that finalizes a deleted EtcdCluster: it deletes the PVCs if the retention policy says so, and removes the finalizer. */
+/**
+ * The rule that finalizes a deleted EtcdCluster: it deletes the PVCs if the retention policy says so, and removes the
+ * finalizer.
+ */
 export const clusterDeletionRule: Rule = {
   name: 'deletion',
   does: 'Deletes the PVCs of a deleted cluster where `storage.retention.whenDeleted` is Delete, then removes the finalizer.',
@@ -37,8 +41,9 @@ const waitForNamespaceDeletion = (o: Observed): RuleVerdict =>
   );
 
 /**
- * Whether the cluster is deleted with cascade=orphan, so that members and data stay. Kubernetes marks such a deletion with a finalizer of its own, and
- * removes that as soon as our objects have lost their owner. So either of the two counts.
+ * Whether the cluster is deleted with cascade=orphan, so that members and data stay. Kubernetes marks such a deletion
+ * with a finalizer of its own, and removes that as soon as our objects have lost their owner. So either of the two
+ * counts.
  */
 function isOrphanDeletion(o: Observed): boolean {
   if (finalizersOf(o).includes('orphan')) return true;
@@ -48,10 +53,15 @@ function isOrphanDeletion(o: Observed): boolean {
   return isOurs.some(hasNoOwner) || o.members.some((m) => m.pod?.orphaned === true);
 }
 
-/** Marks an action so that no other rule runs while it is refused: the operator must not create Pods again that Kubernetes has deleted. */
+/**
+ * Marks an action so that no other rule runs while it is refused: the operator must not create Pods again that
+ * Kubernetes has deleted.
+ */
 const blockingAllRules = (doing: Act): Act => ({ ...doing, lacks: 'everything' });
 
-/** Deletes the PVCs of a deleted cluster with `whenDeleted: Delete`. Quarantined ones stay, except those of a standby. */
+/**
+ * Deletes the PVCs of a deleted cluster with `whenDeleted: Delete`. Quarantined ones stay, except those of a standby.
+ */
 function deleteClaims(o: Observed): RuleVerdict | undefined {
   const current = o.members.filter(({ latch }) => !isQuarantined(latch) || latch.standby === 'Follows');
   const steps = [...current, ...(o.successor === undefined ? [] : [o.successor])].flatMap(deleteClaim);
@@ -108,8 +118,8 @@ function describeFinalizer(finalizer: string): string {
 }
 
 /**
- * The command to delete the PVCs by hand, if Delete was set after the deletion had begun. Kubernetes accepts no new finalizer then, so the operator
- * cannot follow.
+ * The command to delete the PVCs by hand, if Delete was set after the deletion had begun. Kubernetes accepts no new
+ * finalizer then, so the operator cannot follow.
  */
 function lateDeletePolicyAdvice(o: Observed): { action?: string } {
   const kept = keptClaimNames(o);

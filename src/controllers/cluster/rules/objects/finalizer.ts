@@ -1,4 +1,5 @@
-// Our finalizer is on the EtcdCluster exactly while its PVCs are to be deleted with it. It is set before there is any PVC.
+// Our finalizer is on the EtcdCluster exactly while its PVCs are to be deleted with it. It is set before there is any
+// PVC.
 import { deletesPVCs, hasRetentionFinalizer, isClusterBeingDeleted } from '../../assess/wanted.ts';
 import { act, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';

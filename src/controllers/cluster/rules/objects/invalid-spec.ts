@@ -1,4 +1,5 @@
-// Admission checks one edit and not the history, and cannot read every value. The operator checks the rest: src/crd/validate.ts.
+// Admission checks one edit and not the history, and cannot read every value. The operator checks the rest:
+// src/crd/validate.ts.
 import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { specProblems } from '../../assess/wanted.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
@@ -27,8 +28,8 @@ function describeConsequence(o: Observed): string {
 }
 
 /**
- * Joins as many problems as fit into one message, by their first sentence, which names the field and the mistake. `action` has all problems, with their
- * advice.
+ * Joins as many problems as fit into one message, by their first sentence, which names the field and the mistake.
+ * `action` has all problems, with their advice.
  */
 function summarizeProblems(found: readonly string[]): string {
   const mistakes = found.map((problem) => problem.replace(/(?<=\.) [A-Z].*$/s, ''));

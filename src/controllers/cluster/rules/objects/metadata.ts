@@ -1,5 +1,6 @@
-// Labels and annotations of existing objects follow the spec. New objects have them from the start. A member that is to be removed, or was
-// removed, keeps its metadata: the PVC then still says what the member was. The rules for Services also update the labels of Services.
+// Labels and annotations of existing objects follow the spec. New objects have them from the start. A member that is to
+// be removed, or was removed, keeps its metadata: the PVC then still says what the member was. The rules for Services
+// also update the labels of Services.
 import { annotations } from '../../../../crd/labels.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
@@ -53,7 +54,10 @@ function reconcilePodMetadata(o: Observed) {
 const lostLabels = (o: Observed, member: string, live: { unlabelled?: true } | undefined) =>
   live?.unlabelled === true ? memberLabels(clusterName(o), member) : {};
 
-/** Updates labels and annotations of the members' tickets (startup ConfigMaps) and of the PodDisruptionBudget to the spec. */
+/**
+ * Updates labels and annotations of the members' tickets (startup ConfigMaps) and of the PodDisruptionBudget to the
+ * spec.
+ */
 function reconcileTicketAndBudgetMetadata(o: Observed) {
   const fields = withInherited(clusterName(o));
   const { name } = clusterName(o);

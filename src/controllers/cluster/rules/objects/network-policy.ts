@@ -1,4 +1,5 @@
-// Keeps the NetworkPolicy as `spec.networkPolicy` asks. A new cluster gets no Pod without it. Any other cluster is repaired without it.
+// Keeps the NetworkPolicy as `spec.networkPolicy` asks. A new cluster gets no Pod without it. Any other cluster is
+// repaired without it.
 import { clusterName } from '../../assess/identity.ts';
 import {
   isBeforeFirstPod,
@@ -26,7 +27,10 @@ export const networkPolicyRule: Rule = {
   },
 };
 
-/** The act that creates or updates the cluster's NetworkPolicy. Before the first Pod, all later rules wait for its creation. */
+/**
+ * The act that creates or updates the cluster's NetworkPolicy. Before the first Pod, all later rules wait for its
+ * creation.
+ */
 function applyNetworkPolicy(o: Observed): Act | undefined {
   const isMissing = o.networkPolicy?.live === undefined;
   const message = `The operator ${isMissing ? 'creates' : 'updates'} the NetworkPolicy ${policyNameOf(o)}. No member restarts.`;
@@ -47,8 +51,9 @@ function removeNetworkPolicy(o: Observed): Act | undefined {
 const recentRefusalMs = 60_000;
 
 /**
- * Gives a write of the NetworkPolicy low priority (`yields`) if one was refused recently; during a cutover it drops such a write. Always at
- * low priority, it would wait for as long as Kubernetes refuses anything else, and the members would stay unprotected.
+ * Gives a write of the NetworkPolicy low priority (`yields`) if one was refused recently; during a cutover it drops
+ * such a write. Always at low priority, it would wait for as long as Kubernetes refuses anything else, and the members
+ * would stay unprotected.
  */
 function yieldingIfRefused(o: Observed, doing: Act): Act | undefined {
   const isRefused = isPolicyRefused(o) || o.now - (o.networkPolicy?.refusedAt ?? -Infinity) < recentRefusalMs;

@@ -1,4 +1,5 @@
-// This cluster is the source of a switch: another cluster has stopped its writes, and takes over. Only that cluster can take this back.
+// This cluster is the source of a switch: another cluster has stopped its writes, and takes over. Only that cluster can
+// take this back.
 // Why the fence is an alarm and a role: docs/decisions/0035-the-switch.md
 import { labels } from '../../../../crd/labels.ts';
 import { isAlarmRaised } from '../../assess/alarms.ts';
@@ -31,7 +32,10 @@ export const replacedRule: Rule = {
   },
 };
 
-/** Whether a person's Restore is open, or is cancelled and not cleaned up yet. An automatic restore does not count: it would make the source writable. */
+/**
+ * Whether a person's Restore is open, or is cancelled and not cleaned up yet. An automatic restore does not count: it
+ * would make the source writable.
+ */
 const hasRequestedRestore = ({ restoreAsked, cluster }: Observed): boolean =>
   (restoreAsked ?? cluster.status?.restore?.operation) !== undefined;
 
@@ -39,7 +43,10 @@ const hasRequestedRestore = ({ restoreAsked, cluster }: Observed): boolean =>
 const stopMembersCommand = (o: Observed): string =>
   kubectl(o, `delete pod -l ${labels.cluster}=${clusterName(o).name} --grace-period=1`);
 
-/** Says when and how to delete the replaced cluster. The recorder ends with the EtcdCluster, so it must first store who the successor is. */
+/**
+ * Says when and how to delete the replaced cluster. The recorder ends with the EtcdCluster, so it must first store who
+ * the successor is.
+ */
 function deleteSourceAdvice(o: Observed): string {
   const isToStore = o.cluster.spec.backup?.history !== undefined && storedSuccessor(o) === undefined;
   const when = isToStore ? 'the condition BackedUp has the reason Replaced' : 'the switch is complete';

@@ -1,5 +1,6 @@
-// An EtcdOperation of type Restore: the data of a snapshot replaces that of the cluster. The old members serve until the new data is complete.
-// Then they end, and only then the restored member starts. Their PVCs stay, and only a person deletes them.
+// An EtcdOperation of type Restore: the data of a snapshot replaces that of the cluster. The old members serve until
+// the new data is complete. Then they end, and only then the restored member starts. Their PVCs stay, and only a person
+// deletes them.
 // Why in this order: docs/decisions/0023-restores.md
 import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
 import { isOwnRestore, operationNoteFor } from '../../../../crd/helpers/operation-note.ts';
@@ -94,8 +95,8 @@ function beginRestore(o: Observed): RuleVerdict | undefined {
 const authRequirementOf = ({ cluster }: Observed) => (needsAuthInData(cluster) ? { needsAuth: true } : {});
 
 /**
- * The bootstrap settings of the restored member. Without a version in the spec, the cluster keeps its own: the default of the operator changes from
- * release to release.
+ * The bootstrap settings of the restored member. Without a version in the spec, the cluster keeps its own: the default
+ * of the operator changes from release to release.
  */
 function restoredMemberSettings(o: Observed, restore?: Restore): BootstrapSettings {
   const { spec, status } = o.cluster;
@@ -142,8 +143,9 @@ function restoreFromStore(o: Observed, clusterID: string, restore: RestoreStatus
 }
 
 /**
- * Keeps an in-place restore to the newest point in time from losing writes made since the continuous backup was read. It takes the data from
- * the members' volumes if they possibly still accept writes, or else restarts the restore if the backup possibly lacked some.
+ * Keeps an in-place restore to the newest point in time from losing writes made since the continuous backup was read.
+ * It takes the data from the members' volumes if they possibly still accept writes, or else restarts the restore if the
+ * backup possibly lacked some.
  */
 function ensureNewestWrites(o: Observed, restore: RestoreStatus, { latch }: ObservedMember): RuleVerdict | undefined {
   const reached = parseReachedNote(latch);
@@ -160,11 +162,16 @@ function ensureNewestWrites(o: Observed, restore: RestoreStatus, { latch }: Obse
     : cancelRestore(o, message);
 }
 
-/** The status message when a restore to the newest point in time uses the members' volumes, because they still accept writes. */
+/**
+ * The status message when a restore to the newest point in time uses the members' volumes, because they still accept
+ * writes.
+ */
 const stillWritingMessage =
   'The history can be restored, but the members still accept writes. So the operator takes the newest data from their volumes.';
 
-/** Stops the old members, and gives the new one the data of the member with the longest log, as after a loss of quorum. */
+/**
+ * Stops the old members, and gives the new one the data of the member with the longest log, as after a loss of quorum.
+ */
 function restoreFromMemberVolumes(o: Observed, clusterID: string, { bootstrap }: RestoreStatus): RuleVerdict {
   if (!possiblyAcceptsWrites(o))
     return cancelRestore(o, 'The members no longer accept writes, so the restore begins again.');
@@ -185,8 +192,8 @@ function cancellationCause(o: Observed, restore: RestoreStatus): string | undefi
 }
 
 /**
- * Whether the spec has changed in a way that restarts the restore. The snapshot possibly needs another version or a larger volume, and both are fixed
- * from the creation of the PVC on.
+ * Whether the spec has changed in a way that restarts the restore. The snapshot possibly needs another version or a
+ * larger volume, and both are fixed from the creation of the PVC on.
  */
 function hasRestoreSpecChanged(o: Observed, { bootstrap, needsAuth }: RestoreStatus): boolean {
   // Delegations have come since then, and nobody has checked the data that is already restored.
@@ -226,7 +233,10 @@ function discardRestoredData({ successor }: Observed, message: string): RuleVerd
 const cancelRestore = (o: Observed, message: string): RuleVerdict =>
   discardRestoredData(o, message) ?? act('RestoringSnapshot', message, [{ kind: 'RecordRestore' }]);
 
-/** Records in the status that the restored data replaces the old, before anything is stopped. From then on, it cannot be undone. */
+/**
+ * Records in the status that the restored data replaces the old, before anything is stopped. From then on, it cannot be
+ * undone.
+ */
 function commitDataReplacement(
   o: Observed,
   clusterID: string,
@@ -251,7 +261,8 @@ function adoptRestoredClaim(o: Observed): RuleVerdict | undefined {
   ]);
 }
 
-// Other data replaces that of the whole cluster. The old members end before the first new one starts, and their PVCs stay.
+// Other data replaces that of the whole cluster. The old members end before the first new one starts, and their PVCs
+// stay.
 
 /** Stops the old members, and compares the logs of survivors. Undefined when no old member is left. */
 function stopOldMembers(o: Observed): RuleVerdict | undefined {
@@ -295,11 +306,15 @@ const shutdownMessagesFor = (record: Bootstrap | undefined, old: readonly Observ
         next: 'A new etcd cluster then starts with the data that is left. The old PVCs stay.',
       };
 
-/** The steps that mark an old member's PVC as superseded, and delete its other objects. Without the note, the PVC could become part of a cluster again. */
+/**
+ * The steps that mark an old member's PVC as superseded, and delete its other objects. Without the note, the PVC could
+ * become part of a cluster again.
+ */
 function stopMemberSteps(o: Observed, m: ObservedMember): Step[] {
   if (isUnusedReplacement(m)) return deleteMemberSteps(m);
   const isNoted = m.claim === undefined || isQuarantined(m.latch);
-  // Only the Pod shows that a disk is empty, so this is the last chance to note it. The data of a member that was removed earlier can be of any age.
+  // Only the Pod shows that a disk is empty, so this is the last chance to note it. The data of a member that was
+  // removed earlier can be of any age.
   const empty = dataLossReason(o, m) === undefined && !isFormerMember(o, m) ? {} : { lastEntry: noLogEntry };
   const noted = isNoted ? [] : latchStep(m, { removed: 'Superseded', ...empty });
   return [...noted, ...deletePod(m), ...deleteTicket(m), ...deleteService(m)];
@@ -309,7 +324,10 @@ function stopMemberSteps(o: Observed, m: ObservedMember): Step[] {
 const isUnusedReplacement = (m: ObservedMember): boolean =>
   m.latch.version !== undefined && m.latch.restored === undefined && !wasKnown(m);
 
-/** Whether a person gave this member up, and its node does not answer or cannot be read. The operator then does not wait for its Pod to end. */
+/**
+ * Whether a person gave this member up, and its node does not answer or cannot be read. The operator then does not wait
+ * for its Pod to end.
+ */
 const isGivenUpAndUnreachable = (o: Observed, m: ObservedMember): boolean =>
   (possiblyRuns(o, m) || (!m.answer.reachable && o.nodes[m.pod?.node ?? ''] === undefined)) &&
   o.cluster.status?.recoveries?.at(-1)?.givenUp?.includes(m.name) === true;
@@ -320,7 +338,10 @@ const releaseMemberSteps = ({ name, claim, pod }: ObservedMember): Step[] => [
   ...(claim === undefined ? [] : [{ kind: 'ReleaseClaim', member: name, uid: claim.uid } as const]),
 ];
 
-/** Finds the last log entry of each survivor, if there are several: the one with the longest log has all that the others have. */
+/**
+ * Finds the last log entry of each survivor, if there are several: the one with the longest log has all that the others
+ * have.
+ */
 function readSurvivorLogs(o: Observed, record: Bootstrap, old: readonly ObservedMember[]): RuleVerdict | undefined {
   const { survivors = [] } = record;
   if (survivors.length < 2) return undefined;

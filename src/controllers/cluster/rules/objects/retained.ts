@@ -37,8 +37,8 @@ export const retainedRule: Rule = {
   does: 'Takes over PVCs and Pods of an old cluster with the same name, recovers from copies of them, or asks what to do with them.',
   avoids: 'A new cluster starts beside, or over, the data of an old one.',
   decide(o) {
-    // The notes on the PVCs say which cluster this is, also without the status. Objects with the same cluster ID belong to it: an earlier
-    // adoption was interrupted, so it is finished whatever the spec says now.
+    // The notes on the PVCs say which cluster this is, also without the status. Objects with the same cluster ID belong
+    // to it: an earlier adoption was interrupted, so it is finished whatever the spec says now.
     const clusterID = latchedClusterID(o);
     if (clusterID !== undefined) return adoptMembers(o, clusterID) ?? restorePodOwners(o) ?? supersedeCopies(o);
     if (o.cluster.status?.bootstrap === undefined) return stallOnLostStatus(o) ?? decideBeforeStart(o);
@@ -64,7 +64,10 @@ function deleteUnstartedMembers({ members }: Observed): RuleVerdict | undefined 
   );
 }
 
-/** Stalls if members exist without a bootstrap record. Some have possibly started: a second start with new names would create a second cluster. */
+/**
+ * Stalls if members exist without a bootstrap record. Some have possibly started: a second start with new names would
+ * create a second cluster.
+ */
 function stallOnLostStatus(o: Observed): RuleVerdict | undefined {
   const objects = o.members.flatMap(({ name, claim, pod }) =>
     claim !== undefined ? [`pvc/${name}`] : pod !== undefined ? [`pod/${name}`] : [],
@@ -80,7 +83,10 @@ function stallOnLostStatus(o: Observed): RuleVerdict | undefined {
   );
 }
 
-/** Deletes the PVCs of an old cluster that never started, for example because its spec was wrong. No member ever ran on them. */
+/**
+ * Deletes the PVCs of an old cluster that never started, for example because its spec was wrong. No member ever ran on
+ * them.
+ */
 function deleteUnusedClaims(o: Observed): RuleVerdict | undefined {
   const unused = o.retained.filter(
     (r) => isUnusedClaim(r) && !o.retained.some((pod) => pod !== r && pod.name === r.name),
@@ -94,8 +100,8 @@ function deleteUnusedClaims(o: Observed): RuleVerdict | undefined {
 }
 
 /**
- * Whether no member ever ran on this PVC. The operator notes the version when it creates a PVC, and the UID of the PVC before a member can start there.
- * A restore that was interrupted leaves the note No: no member can use that data.
+ * Whether no member ever ran on this PVC. The operator notes the version when it creates a PVC, and the UID of the PVC
+ * before a member can start there. A restore that was interrupted leaves the note No: no member can use that data.
  */
 const isUnusedClaim = ({ kind, deleting, latch }: RetainedObject): boolean =>
   kind === 'Claim' &&
@@ -137,7 +143,10 @@ function adoptOrRecover(o: Observed): RuleVerdict {
   return editsBeforeRecovery(o).length > 0 ? stallForChoice(o) : recoverFromCopies(o, id);
 }
 
-/** The etcd cluster IDs of these Pods. The ID is noted on the PVC with the name of the Pod, or with storage in memory on the Pod. */
+/**
+ * The etcd cluster IDs of these Pods. The ID is noted on the PVC with the name of the Pod, or with storage in memory on
+ * the Pod.
+ */
 const clusterIDsOfPods = (o: Observed, pods: readonly RetainedObject[]): readonly string[] =>
   latchedClusterIDs(o.retained.filter((r) => pods.some(({ name }) => name === r.name)));
 
@@ -148,7 +157,10 @@ function adoptIfUnambiguous(o: Observed, ids: readonly string[]): RuleVerdict {
   return others.length === 0 ? (adoptMembers(o, id) ?? stallOnUnusable(o)) : stallOnSeveralOldClusters(o, ids);
 }
 
-/** Adopts the PVCs and Pods of this etcd cluster. Changes labels and owner only, so no member restarts. PVCs come first: they say which member a Pod is. */
+/**
+ * Adopts the PVCs and Pods of this etcd cluster. Changes labels and owner only, so no member restarts. PVCs come first:
+ * they say which member a Pod is.
+ */
 function adoptMembers(o: Observed, id: string): RuleVerdict | undefined {
   const claims = adoptableClaims(o).filter((r) => r.latch.clusterID === id && !isUnprotectedDeletedClaim(o, r));
   const names = new Set([...claims, ...o.members].map(({ name }) => name));
@@ -174,7 +186,10 @@ function adoptMembers(o: Observed, id: string): RuleVerdict | undefined {
   return actIfAny('Adopting', `The operator takes over members of the old cluster: ${adopted}.${rest}`, steps);
 }
 
-/** Sets missing owner references of Pods. A Pod without an owner outlives the cluster, and would look like a deletion with cascade=orphan. */
+/**
+ * Sets missing owner references of Pods. A Pod without an owner outlives the cluster, and would look like a deletion
+ * with cascade=orphan.
+ */
 function restorePodOwners(o: Observed): RuleVerdict | undefined {
   const cluster = clusterName(o);
   const steps = o.members.flatMap(({ name, pod }): Step[] => {

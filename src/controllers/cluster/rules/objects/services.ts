@@ -1,5 +1,5 @@
-// The peers Service and the client Service. Members need only the peers Service. So while Kubernetes refuses the client Service, for example
-// because of a quota of load balancers, all other rules continue.
+// The peers Service and the client Service. Members need only the peers Service. So while Kubernetes refuses the client
+// Service, for example because of a quota of load balancers, all other rules continue.
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import type { Service } from '../../../../kube/objects.ts';
 import { formatList } from '../../../../values/sentence.ts';
@@ -76,8 +76,8 @@ function applyServiceStep(service: Service, live: Service | undefined, without?:
 }
 
 /**
- * Updates the client Service. Removes fields that the spec no longer has, where Kubernetes allows it. A class can be removed only together with its load
- * balancer. An IP family policy can only be replaced by another one.
+ * Updates the client Service. Removes fields that the spec no longer has, where Kubernetes allows it. A class can be
+ * removed only together with its load balancer. An IP family policy can only be replaced by another one.
  */
 function updateClientServiceStep(o: Observed, live: Service, wanted: ClientServiceSpec): Step {
   const desired = desiredClientService(clusterName(o), wanted);
@@ -92,8 +92,8 @@ function updateClientServiceStep(o: Observed, live: Service, wanted: ClientServi
 const isLoadBalancer = ({ spec }: Service): boolean => spec?.type === 'LoadBalancer';
 
 /**
- * Whether the load balancer has another class than wanted, which Kubernetes never changes in place. Where the spec has no class, another tool is allowed
- * to set one.
+ * Whether the load balancer has another class than wanted, which Kubernetes never changes in place. Where the spec has
+ * no class, another tool is allowed to set one.
  */
 const hasOtherLoadBalancerClass = (live: Service, desired: Service): boolean =>
   isLoadBalancer(live) &&
@@ -101,7 +101,10 @@ const hasOtherLoadBalancerClass = (live: Service, desired: Service): boolean =>
   desired.spec?.loadBalancerClass !== undefined &&
   desired.spec.loadBalancerClass !== live.spec?.loadBalancerClass;
 
-/** The Service as a ClusterIP: the intermediate step between two load balancer classes. Admission asks the same of a user. */
+/**
+ * The Service as a ClusterIP: the intermediate step between two load balancer classes. Admission asks the same of a
+ * user.
+ */
 function withoutLoadBalancer(wanted: ClientServiceSpec): ClientServiceSpec {
   const {
     loadBalancerClass: _,
@@ -113,7 +116,10 @@ function withoutLoadBalancer(wanted: ClientServiceSpec): ClientServiceSpec {
   return { ...rest, type: 'ClusterIP' };
 }
 
-/** Omits trafficDistribution if the live Service lacks it. An older Kubernetes silently drops the field, and the operator would set it again and again. */
+/**
+ * Omits trafficDistribution if the live Service lacks it. An older Kubernetes silently drops the field, and the
+ * operator would set it again and again.
+ */
 function withoutUnsupportedFields(desired: Service, live: Service): Service {
   if (live.spec?.trafficDistribution !== undefined) return desired;
   const { trafficDistribution: _, ...spec } = desired.spec ?? {};

@@ -1,5 +1,6 @@
-// The cutover, until the members elect their own leader: Following → Fencing → TakingOver → TakenOver, or Fencing → TakingBack → Following.
-// The phase in the status decides, and is written before the feeder gets its order. The rule `takeover` does the rest.
+// The cutover, until the members elect their own leader: Following → Fencing → TakingOver → TakenOver, or Fencing →
+// TakingBack → Following. The phase in the status decides, and is written before the feeder gets its order. The rule
+// `takeover` does the rest.
 // Why in this order: docs/decisions/0035-the-switch.md
 import type { SwitchState } from '../../../../agent/protocol/feed-task.ts';
 import { switchFinalizer } from '../../../../crd/labels.ts';
@@ -36,7 +37,10 @@ import { latchStep } from '../../steps/claim.ts';
 import type { Step } from '../../steps/step.ts';
 import { orderSwitch } from '../../steps/standby/switch.ts';
 
-/** The rule for the cutover from a source to its standby: it fences the source, and then promotes the standby or rolls back. */
+/**
+ * The rule for the cutover from a source to its standby: it fences the source, and then promotes the standby or rolls
+ * back.
+ */
 export const switchRule: Rule = {
   name: 'switch',
   does: 'Stops the writes of the source of a standby. Then lets the members take over, or lets the source accept writes again.',
@@ -60,7 +64,10 @@ const recordPhaseSteps = (phase: StandbyPhase, note: SwitchStatus): readonly [St
   { kind: 'RecordSwitch', note },
 ];
 
-/** Sets the finalizer and then fences the source, if a Switch is due and nothing prevents it. Otherwise removes the finalizer. */
+/**
+ * Sets the finalizer and then fences the source, if a Switch is due and nothing prevents it. Otherwise removes the
+ * finalizer.
+ */
 function beginSwitch(o: Observed): RuleVerdict | undefined {
   const task = acceptedTasks(o, 'Switch').find((each) => isSwitchDue(o, each));
   const present = task !== undefined && switchObstaclesOf(o).length === 0;
@@ -82,8 +89,8 @@ function beginSwitch(o: Observed): RuleVerdict | undefined {
 const fencingMessage = 'The operator stops the writes of the source, and the members get the last ones.';
 
 /**
- * Whether this Switch operation may begin a cutover: it names this etcd cluster's ID, and its start deadline has not passed. One that has had
- * its cutover, or has waited behind one, never begins another.
+ * Whether this Switch operation may begin a cutover: it names this etcd cluster's ID, and its start deadline has not
+ * passed. One that has had its cutover, or has waited behind one, never begins another.
  */
 function isSwitchDue(o: Observed, { spec, createdAt, acceptedAt = 0 }: OpenOperationTask): boolean {
   const last = o.cluster.status?.switch;
@@ -92,8 +99,8 @@ function isSwitchDue(o: Observed, { spec, createdAt, acceptedAt = 0 }: OpenOpera
 }
 
 /**
- * Sets or removes the finalizer. Dry runs come before it is set: a policy that protects a Service or a source Pod must refuse now, because after the
- * takeover its clients would have no cluster.
+ * Sets or removes the finalizer. Dry runs come before it is set: a policy that protects a Service or a source Pod must
+ * refuse now, because after the takeover its clients would have no cluster.
  */
 function setSwitchFinalizer(o: Observed, present: boolean): RuleVerdict {
   const step: Step = { kind: 'SetFinalizer', present, finalizer: switchFinalizer };
@@ -175,7 +182,10 @@ function rollBackSwitch(o: Observed, note: SwitchStatus): RuleVerdict {
 const takeoverMessage = ({ revision }: SwitchStatus): string =>
   `The members have all data of the source, and take over at revision ${String(revision)}.`;
 
-/** The phase TakingOver: waits for the feeder's promotion of the members, opens their readiness gates, and records the takeover. */
+/**
+ * The phase TakingOver: waits for the feeder's promotion of the members, opens their readiness gates, and records the
+ * takeover.
+ */
 function advanceTakeover(o: Observed, note: SwitchStatus): RuleVerdict {
   const state = feederSwitchState(o, note);
   if (state?.phase !== 'TakenOver')
@@ -195,8 +205,8 @@ function advanceTakeover(o: Observed, note: SwitchStatus): RuleVerdict {
 }
 
 /**
- * The steps that promote the standby, move the clients and stop the source. All in one act, because clients wait. The Services come before the gates:
- * kube-proxy applies a second change a second after the first.
+ * The steps that promote the standby, move the clients and stop the source. All in one act, because clients wait. The
+ * Services come before the gates: kube-proxy applies a second change a second after the first.
  */
 function promotionSteps(o: Observed, note: SwitchStatus): readonly Step[] {
   const order = orderSwitch(o, note, 'TakeOver');

@@ -1,5 +1,6 @@
-// After the members have taken over: the clients move, the source members stop, and the Services stay with the members for as long as the spec
-// names them. A switch is complete only when the source no longer answers: until then it still serves old reads and renews leases.
+// After the members have taken over: the clients move, the source members stop, and the Services stay with the members
+// for as long as the spec names them. A switch is complete only when the source no longer answers: until then it still
+// serves old reads and renews leases.
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
@@ -10,7 +11,9 @@ import type { Observed } from '../../observed/observed.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 import { orderSwitch } from '../../steps/standby/switch.ts';
 
-/** The rule that finishes a cutover after the standby's promotion: it moves the clients' Services and stops the source. */
+/**
+ * The rule that finishes a cutover after the standby's promotion: it moves the clients' Services and stops the source.
+ */
 export const takeoverRule: Rule = {
   name: 'takeover',
   does: 'After a takeover, keeps the selectors of `standby.services`, deletes the old Pods, and completes the switch when the source is silent.',
@@ -57,8 +60,8 @@ function stopSourceMembers(o: Observed, note: SwitchStatus): Act | undefined {
 }
 
 /**
- * Completes the switch once the source has stopped. A new feeder first gets the order again: it would take the members for the source, because the
- * Service leads to them.
+ * Completes the switch once the source has stopped. A new feeder first gets the order again: it would take the members
+ * for the source, because the Service leads to them.
  */
 function finishSwitch(o: Observed, note: SwitchStatus): Act | undefined {
   if (feederSwitchState(o, note) !== undefined)

@@ -1,6 +1,8 @@
-// etcd refuses the password of the operator: somebody has changed its user, or the password is lost. The operator notes that, and from then on
-// each new Pod asks for certificates. There the operator is root, and the rule `login` sets the password again.
-// Danger avoided: a restart that costs quorum or data, while the operator sees little. In doubt, a person restarts the member.
+// etcd refuses the password of the operator: somebody has changed its user, or the password is lost. The operator notes
+// that, and from then on each new Pod asks for certificates. There the operator is root, and the rule `login` sets the
+// password again.
+// Danger avoided: a restart that costs quorum or data, while the operator sees little. In doubt, a person restarts the
+// member.
 import { tlsNames } from '../../../../crd/tls-names.ts';
 import { operatorUser } from '../../../../etcd/auth.ts';
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
@@ -43,15 +45,18 @@ function recordPasswordRefusal(o: Observed): RuleVerdict | undefined {
     : undefined;
 }
 
-/** The member to restart so that the locked-out operator regains access: one with a PVC, preferably on an uncordoned node and a follower. */
+/**
+ * The member to restart so that the locked-out operator regains access: one with a PVC, preferably on an uncordoned
+ * node and a follower.
+ */
 function firstToRestart(o: Observed, refusing: readonly ObservedMember[]): ObservedMember | undefined {
   const cost = (m: ObservedMember) => 2 * Number(isOnCordonedNode(o, m)) + Number(m === leaderOf(o));
   return refusing.filter((m) => !isInMemory(o, m)).sort((a, b) => cost(a) - cost(b))[0];
 }
 
 /**
- * Restarts one member so that it accepts the operator's certificate. Only if all voters refuse the password: a member that refuses has a leader, so all
- * work, and no other one restarts for this.
+ * Restarts one member so that it accepts the operator's certificate. Only if all voters refuse the password: a member
+ * that refuses has a leader, so all work, and no other one restarts for this.
  */
 function restartForCertificateAccess(
   o: Observed,

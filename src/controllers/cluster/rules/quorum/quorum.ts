@@ -41,7 +41,10 @@ interface QuorumCount {
   readonly needed: number;
 }
 
-/** The rule that reports why no quorum answers: it is lost, members start, or the operator is cut off. It changes nothing. */
+/**
+ * The rule that reports why no quorum answers: it is lost, members start, or the operator is cut off. It changes
+ * nothing.
+ */
 export const quorumRule = {
   name: 'quorum',
   does: 'Says why the operator cannot read the membership list: quorum is lost, members start, or the operator is cut off.',
@@ -68,7 +71,10 @@ const reportMissingVoters = (o: Observed, count: QuorumCount): Held =>
   waitForElection(o, count) ??
   stallOnQuorumLoss(o, count);
 
-/** Whether only the operator has no access, because of the network, TLS or authentication. All members can be healthy then. */
+/**
+ * Whether only the operator has no access, because of the network, TLS or authentication. All members can be healthy
+ * then.
+ */
 export const isOperatorCutOff = (o: Observed): boolean =>
   ['Unreachable', 'TLSFailed', 'AuthenticationOn'].includes(quorumRule.decide(o)?.reason ?? '');
 
@@ -94,7 +100,10 @@ function stallOnDataLoss(o: Observed, { voters, needed }: QuorumCount): Held | u
   });
 }
 
-/** Waits if a defragmentation blocks the cluster: that of the only member, or of several at once by the hand of a person. */
+/**
+ * Waits if a defragmentation blocks the cluster: that of the only member, or of several at once by the hand of a
+ * person.
+ */
 function waitForDefragmentation({ voters }: QuorumCount): Held | undefined {
   const silent = voters.filter(isDefragmenting);
   if (silent.length === 0) return undefined;
@@ -136,7 +145,10 @@ function stallOnUnreachable(o: Observed, { voters, needed }: QuorumCount): Held 
   );
 }
 
-/** Whether the network drops or rejects connections to the member. If etcd itself refused them for a minute, its readiness probe would have failed. */
+/**
+ * Whether the network drops or rejects connections to the member. If etcd itself refused them for a minute, its
+ * readiness probe would have failed.
+ */
 const isOutOfReach = (o: Observed, m: ObservedMember): boolean =>
   isSilentAnswer(m.answer) || hasTimerLasted(o, refusingTimer(m), 60_000);
 
@@ -172,7 +184,10 @@ function waitForStartingMembers(o: Observed, count: QuorumCount): Held | undefin
   });
 }
 
-/** Whether the member has crashed, quorum is reported as lost, and its new process shows no progress yet. In a crash loop, each one runs for a moment. */
+/**
+ * Whether the member has crashed, quorum is reported as lost, and its new process shows no progress yet. In a crash
+ * loop, each one runs for a moment.
+ */
 function isRetryingAfterCrash({ cluster }: Observed, m: ObservedMember): boolean {
   if (m.answer.reachable || awaitsLeader(m)) return false;
   return lastCrashOf(m) !== undefined && availableConditionOf(cluster.status)?.reason === 'QuorumLost';
@@ -233,8 +248,9 @@ const peerNetworkHint = (o: Observed): string =>
   `what blocks port 2380 between the Pods: a NetworkPolicy (${kubectl(o, 'get networkpolicies')}), or DNS`;
 
 /**
- * The advice to adopt the PVC of a member that was about to be removed. The operator notes a removal before it removes the member. If the cluster was
- * deleted in between, the member can still be a voter, but the new cluster does not adopt its PVC.
+ * The advice to adopt the PVC of a member that was about to be removed. The operator notes a removal before it removes
+ * the member. If the cluster was deleted in between, the member can still be a voter, but the new cluster does not
+ * adopt its PVC.
  */
 function adoptDepartingClaimAdvice(o: Observed): string | undefined {
   const id = latchedClusterID(o);
@@ -247,8 +263,8 @@ function adoptDepartingClaimAdvice(o: Observed): string | undefined {
 }
 
 /**
- * Stalls because too many members are down. The operator has done all that is possible without quorum. Nodes can come back by themselves, but the user
- * has to find that out.
+ * Stalls because too many members are down. The operator has done all that is possible without quorum. Nodes can come
+ * back by themselves, but the user has to find that out.
  */
 function stallOnQuorumLoss(o: Observed, count: QuorumCount): Held {
   const { voters } = count;

@@ -1,5 +1,5 @@
-// So many members have lost their data that the others are no quorum. The cluster continues with what is left, as a new etcd cluster. The rule
-// `restore-in-place` then ends the old members, and the rule `restore` starts the first new one.
+// So many members have lost their data that the others are no quorum. The cluster continues with what is left, as a new
+// etcd cluster. The rule `restore-in-place` then ends the old members, and the rule `restore` starts the first new one.
 // Why etcd starts on a copy: docs/decisions/0020-lost-quorum.md
 import { recoveryObstacle } from '../../../../crd/helpers/recovery.ts';
 import { quorumSize } from '../../../../etcd/quorum.ts';
@@ -30,8 +30,8 @@ export const recoverQuorumRule: Rule = {
 };
 
 /**
- * Whether a quorum of the voters runs: then a leader can be elected at any time, or only the operator is cut off. Unreachable members that a person gave
- * up do not count, also where the operator cannot read Nodes.
+ * Whether a quorum of the voters runs: then a leader can be elected at any time, or only the operator is cut off.
+ * Unreachable members that a person gave up do not count, also where the operator cannot read Nodes.
  */
 function isQuorumRunning(o: Observed, { givenUp = [] }: RecoveryDecision): boolean {
   const voters = presumedVoters(o);

@@ -20,8 +20,8 @@ export const alarmsRule: Rule = {
 };
 
 /**
- * Disarms the alarm CORRUPT, which stops all writes, when no member serves other data: the alarm was false, or the wrong members have left. While
- * members have different data, the rule `integrity` says so.
+ * Disarms the alarm CORRUPT, which stops all writes, when no member serves other data: the alarm was false, or the
+ * wrong members have left. While members have different data, the rule `integrity` says so.
  */
 function disarmCorruptAlarm(o: Observed): RuleVerdict | undefined {
   if (!isAlarmRaised(o, 'CORRUPT') || !haveAllSameData(o)) return undefined;
@@ -47,7 +47,10 @@ function disarmCorruptAlarm(o: Observed): RuleVerdict | undefined {
   return actIfAny(reason, message, steps);
 }
 
-/** The wait that leaves the alarm CORRUPT raised until etcd's roles show whether a cutover has raised it on purpose, to stop writes. */
+/**
+ * The wait that leaves the alarm CORRUPT raised until etcd's roles show whether a cutover has raised it on purpose, to
+ * stop writes.
+ */
 const waitForFenceCheck = wait(
   'ComparingData',
   'etcd refuses writes (alarm CORRUPT). The alarm stays, because it possibly belongs to a switch to another cluster.',
@@ -57,7 +60,10 @@ const waitForFenceCheck = wait(
   },
 );
 
-/** Whether the member is down, and its PVC is marked as having suspect data, which must be compared before clients use it. */
+/**
+ * Whether the member is down, and its PVC is marked as having suspect data, which must be compared before clients use
+ * it.
+ */
 const isDownAndAwaitingComparison = (o: Observed, m: ObservedMember): boolean =>
   m.latch.data === 'Differs' && (isStoppedByBootCheck(m) || isDown(o, m));
 

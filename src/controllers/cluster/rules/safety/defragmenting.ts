@@ -1,4 +1,5 @@
-// A member that defragments its database answers no client, and votes. The operator, an EtcdOperation or a person has started it.
+// A member that defragments its database answers no client, and votes. The operator, an EtcdOperation or a person has
+// started it.
 import { isAlarmRaised } from '../../assess/alarms.ts';
 import { formatMemberNames } from '../../assess/members.ts';
 import { isDefragmenting } from '../../assess/space.ts';

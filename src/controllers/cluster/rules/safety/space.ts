@@ -1,6 +1,6 @@
 // Brings back writes after a database has reached its quota. etcd counts the file, so each file must shrink: first etcd
-// compacts old revisions, then each member defragments its database. The alarm ends last, or the next write would raise it again.
-// This is a repair, so it waits for no maintenance window.
+// compacts old revisions, then each member defragments its database. The alarm ends last, or the next write would raise
+// it again. This is a repair, so it waits for no maintenance window.
 // This rule never raises the quota: the volume must hold two copies of the database.
 import { formatBytes } from '../../../../values/quantity.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
@@ -29,8 +29,8 @@ export const spaceRule: Rule = {
 };
 
 /**
- * Makes a wait or stall of the NOSPACE rule block no other rule, by clearing `lacks`: a restart gives members a larger quota. Only version
- * changes are held back during NOSPACE (`activeUpgradePath`).
+ * Makes a wait or stall of the NOSPACE rule block no other rule, by clearing `lacks`: a restart gives members a larger
+ * quota. Only version changes are held back during NOSPACE (`activeUpgradePath`).
  */
 const withoutBlockingRules = (verdict: RuleVerdict | undefined): RuleVerdict | undefined =>
   verdict === undefined || verdict.kind === 'act' ? verdict : { ...verdict, lacks: [] };
@@ -54,8 +54,8 @@ function freeSpace(o: Observed): RuleVerdict | undefined {
 }
 
 /**
- * Disarms NOSPACE once the databases of all running voters are known. A member that is down comes back as it was: if its database is full, etcd raises
- * the alarm again.
+ * Disarms NOSPACE once the databases of all running voters are known. A member that is down comes back as it was: if
+ * its database is full, etcd raises the alarm again.
  */
 function disarmNoSpaceAlarm(o: Observed): RuleVerdict | undefined {
   const [via] = healthyVoters(o);
@@ -80,7 +80,10 @@ function stallForManualDefragmentation(): RuleVerdict {
   });
 }
 
-/** Compacts old revisions, which possibly fill the file. Without free space in the file, a defragmentation gives nothing back. */
+/**
+ * Compacts old revisions, which possibly fill the file. Without free space in the file, a defragmentation gives nothing
+ * back.
+ */
 function compactFullMembers(o: Observed, crowded: readonly ObservedMember[]): RuleVerdict | undefined {
   const revision = revisionToCompact(o, crowded);
   if (revision === undefined || hasJustCompacted(o)) return undefined;
@@ -89,14 +92,20 @@ function compactFullMembers(o: Observed, crowded: readonly ObservedMember[]): Ru
   return actIfAny('FreeingSpace', message, steps);
 }
 
-/** The revision to compact to. Undefined: nothing is left to delete but live keys, and the revisions that the cluster retains. */
+/**
+ * The revision to compact to. Undefined: nothing is left to delete but live keys, and the revisions that the cluster
+ * retains.
+ */
 function revisionToCompact(o: Observed, crowded: readonly ObservedMember[]): number | undefined {
   const revision = compactableRevision(o);
   const done = Math.min(...crowded.map((m) => reachableAnswerOf(m)?.compactRevision ?? Infinity));
   return revision === undefined || revision <= done ? undefined : revision;
 }
 
-/** Whether to skip the compaction for now. Clients that delete keys make new revisions all the time, so the operator compacts only at intervals. */
+/**
+ * Whether to skip the compaction for now. Clients that delete keys make new revisions all the time, so the operator
+ * compacts only at intervals.
+ */
 function hasJustCompacted({ cluster: { status }, now }: Observed): boolean {
   if (status?.step?.kind === 'Compact') return true;
   return status?.plan?.reason === 'NoSpace' && now - parseTimeMs(status.plan.sinceTime) < compactionRetryMs;

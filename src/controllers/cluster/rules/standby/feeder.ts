@@ -1,4 +1,5 @@
-// The feeder is the only one that connects to the source. It leads the members of the standby, and replicates each write of the source to them.
+// The feeder is the only one that connects to the source. It leads the members of the standby, and replicates each
+// write of the source to them.
 import { reconcileFeeder } from '../../gates/standby/feeder.ts';
 import type { Rule } from '../../gates/rule.ts';
 

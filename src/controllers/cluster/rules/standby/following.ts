@@ -1,4 +1,5 @@
-// A standby that follows its source. Its members have all notes and the current spec before the takeover, so that then only their readiness gate is missing.
+// A standby that follows its source. Its members have all notes and the current spec before the takeover, so that then
+// only their readiness gate is missing.
 import type { Progress } from '../../../../crd/schema/progress.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { hasStarted } from '../../assess/identity.ts';
@@ -29,7 +30,9 @@ import type { Step } from '../../steps/step.ts';
 import { acceptStart } from '../../steps/ticket.ts';
 import { lacksBootCheck } from '../../assess/starts.ts';
 
-/** The rule for a running standby: it starts replication, keeps members current and away from clients, and reports lag. */
+/**
+ * The rule for a running standby: it starts replication, keeps members current and away from clients, and reports lag.
+ */
 export const followingRule: Rule = {
   name: 'following',
   does: 'Lets the feeder replicate to the members of a standby, keeps them as the spec asks for, and says why they are behind.',
@@ -47,7 +50,10 @@ export const followingRule: Rule = {
   },
 };
 
-/** Closes open readiness gates. The operator never opens one here, but a person can, and a standby answers reads with stale data. */
+/**
+ * Closes open readiness gates. The operator never opens one here, but a person can, and a standby answers reads with
+ * stale data.
+ */
 function closeReadinessGates(o: Observed): RuleVerdict | undefined {
   const steps = standbyMembers(o).flatMap(({ name: member, pod }): Step[] => {
     if (pod === undefined || pod.deleting || !pod.inQuorum) return [];
@@ -57,7 +63,10 @@ function closeReadinessGates(o: Observed): RuleVerdict | undefined {
   return actIfAny('UpdatingPods', 'The operator takes members of the standby out of the Services for clients.', steps);
 }
 
-/** Restarts all outdated members at once, regardless of maintenance windows: no client uses them, and each member that is away stops replication. */
+/**
+ * Restarts all outdated members at once, regardless of maintenance windows: no client uses them, and each member that
+ * is away stops replication.
+ */
 function restartOutdatedMembers(o: Observed): RuleVerdict | undefined {
   if (o.cluster.spec.rollout.paused || specProblems(o).length > 0) return undefined;
   const outdated = standbyMembers(o).filter(
@@ -67,7 +76,10 @@ function restartOutdatedMembers(o: Observed): RuleVerdict | undefined {
   return actIfAny('RecreatingPods', message, outdated.flatMap(deletePod));
 }
 
-/** Orders the feeder to replicate to the members. Not before the Pods have addresses: DNS would remember for half a minute that their names do not exist. */
+/**
+ * Orders the feeder to replicate to the members. Not before the Pods have addresses: DNS would remember for half a
+ * minute that their names do not exist.
+ */
 function startReplication(o: Observed): RuleVerdict | undefined {
   const copy = standbyForFeedOrder(o);
   if (copy === undefined || replicationStateOf(o) !== undefined) return undefined;
@@ -80,8 +92,8 @@ function startReplication(o: Observed): RuleVerdict | undefined {
 }
 
 /**
- * Once all standby members replicate, records their IDs on their PVCs, and enables etcd's corruption check at boot. The feeder (replication
- * agent) has compared the members before it reports their revision.
+ * Once all standby members replicate, records their IDs on their PVCs, and enables etcd's corruption check at boot. The
+ * feeder (replication agent) has compared the members before it reports their revision.
  */
 function latchFollowingMembers(o: Observed): RuleVerdict | undefined {
   const steps = (m: ObservedMember): Step[] => [

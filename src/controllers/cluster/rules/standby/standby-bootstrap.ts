@@ -1,4 +1,5 @@
-// The bootstrap of a standby: the feeder takes one snapshot of the source, restore Pods bring it to all PVCs, and all members start together.
+// The bootstrap of a standby: the feeder takes one snapshot of the source, restore Pods bring it to all PVCs, and all
+// members start together.
 import type { FeederState } from '../../../../agent/protocol/feed-task.ts';
 import { withoutInitialCorruptCheck, withoutBootstrapDefrag } from '../../../../etcd/arguments.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
@@ -39,7 +40,10 @@ import { orderFeeder } from '../../steps/standby/standby.ts';
 import type { Step } from '../../steps/step.ts';
 import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
 
-/** The rule that bootstraps a standby: it restores one snapshot of the source to all PVCs, and starts the members together. */
+/**
+ * The rule that bootstraps a standby: it restores one snapshot of the source to all PVCs, and starts the members
+ * together.
+ */
 export const standbyBootstrapRule: Rule = {
   name: 'standby-bootstrap',
   does: 'Restores one snapshot of the source to the PVCs of all members of a standby, and starts them together.',
@@ -62,7 +66,10 @@ function distributeBase(o: Observed, record: Bootstrap): RuleVerdict | undefined
   return state && (waitForUsableSource(o) ?? waitForBase(state) ?? requestBase(o, state));
 }
 
-/** The replication agent's snapshot of the source, if new standby members can start from it: not once others have replicated on top of it. */
+/**
+ * The replication agent's snapshot of the source, if new standby members can start from it: not once others have
+ * replicated on top of it.
+ */
 function offeredBase(o: Observed): ReplicationNote | undefined {
   const base = baseOfFeeder(o);
   const { copy, halt } = o.standby?.state ?? {};
@@ -90,7 +97,10 @@ function requestBase(o: Observed, { copy }: FeederState): RuleVerdict | undefine
   return actIfAny('Copying', message, orderFeeder(o, { kind: 'Begin', ...terms }));
 }
 
-/** Creates a standby's missing PVCs and their Services. From its creation on, each PVC is annotated as a replica, with its base snapshot. */
+/**
+ * Creates a standby's missing PVCs and their Services. From its creation on, each PVC is annotated as a replica, with
+ * its base snapshot.
+ */
 function createStandbyClaims(
   o: Observed,
   { members, version }: Bootstrap,
@@ -175,8 +185,9 @@ function startStandbyMembers(o: Observed, record: Bootstrap): RuleVerdict | unde
 }
 
 /**
- * The step that writes a standby member's first ticket (startup ConfigMap). It lets etcd start only on existing data, and omits the corruption
- * check at boot, with which members that start together wait 15 s for each other. The feeder (replication agent) compares them instead.
+ * The step that writes a standby member's first ticket (startup ConfigMap). It lets etcd start only on existing data,
+ * and omits the corruption check at boot, with which members that start together wait 15 s for each other. The feeder
+ * (replication agent) compares them instead.
  */
 function firstTicket(o: Observed, m: ObservedMember): Step {
   const options = withoutBootstrapDefrag(withoutInitialCorruptCheck(ticketOptions(o, m)));

@@ -1,5 +1,6 @@
-// Which members a standby has. All of them come from one base, and none can join later. So after a loss, or for another size, version or volume,
-// the standby is rebuilt with other members. The old PVCs stay until the new ones have at least their revision.
+// Which members a standby has. All of them come from one base, and none can join later. So after a loss, or for another
+// size, version or volume, the standby is rebuilt with other members. The old PVCs stay until the new ones have at
+// least their revision.
 // Why a standby is rebuilt: docs/decisions/0038-copies-that-begin-again.md
 import { annotations } from '../../../../crd/labels.ts';
 import { durationMs } from '../../../../values/duration.ts';
@@ -55,7 +56,10 @@ export const standbyMembersRule: Rule = {
 /** The precondition of rules that is unmet while a standby cannot go on with its present members. */
 const lacks = ['standby members'] as const;
 
-/** Stalls a standby if a PVC lacks the annotation that it has only replicated data. Nothing else proves that no client has ever written to it. */
+/**
+ * Stalls a standby if a PVC lacks the annotation that it has only replicated data. Nothing else proves that no client
+ * has ever written to it.
+ */
 function stallOnNonStandbyClaim(o: Observed): RuleVerdict | undefined {
   const others = o.members.filter(({ claim, latch }) => claim !== undefined && latch.standby !== 'Follows');
   const [first] = others.filter(({ latch }) => !isQuarantined(latch));
@@ -74,7 +78,10 @@ function stallOnNonStandbyClaim(o: Observed): RuleVerdict | undefined {
 const earlierMembers = (o: Observed): readonly ObservedMember[] =>
   o.members.filter(({ name, latch }) => !standbyMemberNames(o).includes(name) && latch.removed !== 'Corrupt');
 
-/** Stops the members of an earlier build. The note comes first: the PVC then says how far its data goes, and gets no Pod again. */
+/**
+ * Stops the members of an earlier build. The note comes first: the PVC then says how far its data goes, and gets no Pod
+ * again.
+ */
 function stopEarlierMembers(o: Observed): RuleVerdict | undefined {
   const steps = (m: ObservedMember): Step[] => [
     ...(hasBase(m) ? markSupersededSteps(o, m) : []),
@@ -113,7 +120,10 @@ function deleteEarlierClaims(o: Observed): RuleVerdict | undefined {
   return actIfAny('DeletingPVCs', message, covered.flatMap(deleteClaim));
 }
 
-/** Rebuilds the standby with new members after a change of the spec, a lost member, or a gap that the feeder cannot fill. */
+/**
+ * Rebuilds the standby with new members after a change of the spec, a lost member, or a gap that the feeder cannot
+ * fill.
+ */
 function rebuildIfNeeded(o: Observed, record: Bootstrap): RuleVerdict | undefined {
   const why = standbySpecChangeCause(o, record) ?? lostMemberCause(o) ?? replicationGapCause(o);
   if (why === undefined) return undefined;
@@ -189,8 +199,8 @@ function describeMemberLoss(o: Observed, m: ObservedMember): string | undefined 
 }
 
 /**
- * Whether the member has had no working node for `spec.recovery.replaceAfter`. The feeder commits only what all members have, so one member stops
- * replication.
+ * Whether the member has had no working node for `spec.recovery.replaceAfter`. The feeder commits only what all members
+ * have, so one member stops replication.
  */
 function hasLackedNodeTooLong(o: Observed, m: ObservedMember): boolean {
   const { replaceAfter } = o.cluster.spec.recovery;

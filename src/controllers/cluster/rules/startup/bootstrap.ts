@@ -39,8 +39,8 @@ export const bootstrapRule: Rule = {
 };
 
 /**
- * Whether the etcd cluster has an ID. From then on, a first member that lost its storage is never created again: it would start under its old ID,
- * without its data.
+ * Whether the etcd cluster has an ID. From then on, a first member that lost its storage is never created again: it
+ * would start under its old ID, without its data.
  */
 const isCreated = (o: Observed): boolean => latchedClusterID(o) !== undefined;
 
@@ -69,8 +69,8 @@ const hasStorage = (o: Observed, m: ObservedMember): boolean =>
   isInMemory(o, m) ? m.pod !== undefined : m.claim !== undefined;
 
 /**
- * Stalls for good after a first member has lost its data. The lost member had possibly started, and confirmed writes to the others. With an empty disk
- * it would have forgotten them.
+ * Stalls for good after a first member has lost its data. The lost member had possibly started, and confirmed writes to
+ * the others. With an empty disk it would have forgotten them.
  */
 function stallOnInterruptedBootstrap(o: Observed, why: string): RuleVerdict {
   const claims = o.members.filter((m) => m.claim !== undefined).map((m) => `pvc/${m.name}`);
@@ -81,13 +81,17 @@ function stallOnInterruptedBootstrap(o: Observed, why: string): RuleVerdict {
   });
 }
 
-/** Writes the tickets of all first members. The first one is written only when each member is ready to start, or has its ticket already. */
+/**
+ * Writes the tickets of all first members. The first one is written only when each member is ready to start, or has its
+ * ticket already.
+ */
 function startTogether(o: Observed, record: Bootstrap): RuleVerdict | undefined {
   const members = o.members.filter((m) => record.members.includes(m.name));
   const waiting = members.filter((m) => m.ticket === undefined);
   const notReady = waiting.filter((m) => !isReadyToStart(m));
   if (notReady.length > 0) return waitForFirstMembersReady(o, record, notReady);
-  // Before any member can start, the operator notes that names and version are final, and on which disk each one starts.
+  // Before any member can start, the operator notes that names and version are final, and on which disk each one
+  // starts.
   const steps = [
     ...(record.startTime === undefined && waiting.length > 0 ? recordStartTimeSteps(o, record) : []),
     ...waiting.flatMap(latchStorageUIDs),
@@ -105,7 +109,10 @@ const recordStartTimeSteps = (o: Observed, record: Bootstrap): Step[] => [
   { kind: 'RecordBootstrap', bootstrap: { ...record, startTime: rfc3339(o.now) } },
 ];
 
-/** Starts first members that were left out because an operator stopped between two tickets. They never ran, so they join with the list of the others. */
+/**
+ * Starts first members that were left out because an operator stopped between two tickets. They never ran, so they join
+ * with the list of the others.
+ */
 function startLateMembers(o: Observed, record: Bootstrap): RuleVerdict | undefined {
   const late = o.members.filter((m) => record.members.includes(m.name) && isReadyToJoin(m));
   const steps = late.flatMap((m): Step[] => {
@@ -173,7 +180,10 @@ function waitForStart(o: Observed, record: Bootstrap): RuleVerdict {
   });
 }
 
-/** Stalls if etcd was killed before it wrote the membership to disk: it then never finds a leader. That is rare, but a low memory limit does it. */
+/**
+ * Stalls if etcd was killed before it wrote the membership to disk: it then never finds a leader. That is rare, but a
+ * low memory limit does it.
+ */
 function stallOnEmptyLogs(o: Observed, members: readonly ObservedMember[]): RuleVerdict | undefined {
   const areEmpty = members.every(({ answer }) => !answer.reachable && answer.hasEmptyLog === true);
   return areEmpty
@@ -192,7 +202,10 @@ function stallOnFailingMembers(o: Observed, members: readonly ObservedMember[]):
   });
 }
 
-/** Whether the container has exited with an error. A member that was corrected has a new Pod, whose container has not ended yet. */
+/**
+ * Whether the container has exited with an error. A member that was corrected has a new Pod, whose container has not
+ * ended yet.
+ */
 const hasFailed = ({ pod }: ObservedMember): boolean => (pod?.container.end?.code ?? 0) !== 0;
 
 /** Whether the etcd container of the member's Pod is still pending. */
@@ -215,7 +228,10 @@ function stallOnUnreachableMembers(o: Observed, members: readonly ObservedMember
   );
 }
 
-/** Whether the start was a minute ago or more. Members find each other within seconds. Before that, etcd can exit once or twice. */
+/**
+ * Whether the start was a minute ago or more. Members find each other within seconds. Before that, etcd can exit once
+ * or twice.
+ */
 const isBootstrapOverdue = (o: Observed, { startTime }: Bootstrap): boolean =>
   startTime !== undefined && o.now - parseTimeMs(startTime) >= 60_000;
 
@@ -223,7 +239,10 @@ const isBootstrapOverdue = (o: Observed, { startTime }: Bootstrap): boolean =>
 const correctSpecAdvice = (o: Observed): string =>
   `Fix what \`status.members\` says, or correct the spec: ${kubectl(o, `edit ${clusterResourceRef(o)}`)}.`;
 
-/** The names of the members, with their problem if all have the same: a message has room for one only. The status has that of each member. */
+/**
+ * The names of the members, with their problem if all have the same: a message has room for one only. The status has
+ * that of each member.
+ */
 function formatMembersWithCause(members: readonly ObservedMember[]): string {
   const [cause = '', ...others] = new Set(members.map(memberProblem));
   const names = formatMemberNames(members);

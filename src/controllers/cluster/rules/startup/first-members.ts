@@ -1,6 +1,7 @@
-// The names of the first members. Until a first member can start, they follow the spec: what was wrong can be corrected by an edit.
-// A wrong image, flag or selector needs only a new Pod. Another version, size or volume needs other members. A member can serve clients before
-// the operator sees it, so all is final once `status.bootstrap.startTime` is written, before the first ticket.
+// The names of the first members. Until a first member can start, they follow the spec: what was wrong can be corrected
+// by an edit. A wrong image, flag or selector needs only a new Pod. Another version, size or volume needs other
+// members. A member can serve clients before the operator sees it, so all is final once `status.bootstrap.startTime` is
+// written, before the first ticket.
 import { deepEqual } from '../../../../values/deep-equal.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
@@ -21,7 +22,9 @@ import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 
-/** The rule that chooses the initial members of a new cluster, and others if the spec changes before any has started. */
+/**
+ * The rule that chooses the initial members of a new cluster, and others if the spec changes before any has started.
+ */
 export const firstMembersRule: Rule = {
   name: 'first-members',
   does: 'Chooses the first members, and chooses others if the spec changes before any member starts.',
@@ -42,8 +45,8 @@ export const firstMembersRule: Rule = {
 };
 
 /**
- * Chooses and creates the first members. The names are in the status before any object exists. If the operator stops in between, it continues with the
- * same names.
+ * Chooses and creates the first members. The names are in the status before any object exists. If the operator stops in
+ * between, it continues with the same names.
  */
 function createFirstMembers(o: Observed): RuleVerdict {
   const chosen = chooseMembers(o);
@@ -71,8 +74,8 @@ const recordBootstrap = (chosen: Bootstrap, why: string, steps: readonly Step[] 
   );
 
 /**
- * Chooses other first members if the spec has changed. Other members get other names, and another token: none of them can meet an old member. They are
- * created after the old ones are deleted.
+ * Chooses other first members if the spec has changed. Other members get other names, and another token: none of them
+ * can meet an old member. They are created after the old ones are deleted.
  */
 function rechooseAfterSpecChange(o: Observed, record: Bootstrap): RuleVerdict | undefined {
   const { version, size, storage, restore } = record;
@@ -90,8 +93,8 @@ function rechooseAfterSpecChange(o: Observed, record: Bootstrap): RuleVerdict | 
 }
 
 /**
- * Starts a new cluster empty if the `fromBackup` policy is IfPresent, and the restore Pod has found no backup. `status.bootstrap` must fit the
- * spec already, so that this result is about the spec's backup location.
+ * Starts a new cluster empty if the `fromBackup` policy is IfPresent, and the restore Pod has found no backup.
+ * `status.bootstrap` must fit the spec already, so that this result is about the spec's backup location.
  */
 function startEmptyWithoutBackup(o: Observed, { members }: Bootstrap): RuleVerdict | undefined {
   const noBackupIn = optionalBackupHash(o);
@@ -103,8 +106,8 @@ function startEmptyWithoutBackup(o: Observed, { members }: Bootstrap): RuleVerdi
 }
 
 /**
- * Records a larger volume size, up to `storage.maxSize`, if the backup that a new cluster restores does not fit. That counts as a change of
- * the spec, which recreates the PVC, so any StorageClass will do.
+ * Records a larger volume size, up to `storage.maxSize`, if the backup that a new cluster restores does not fit. That
+ * counts as a change of the spec, which recreates the PVC, so any StorageClass will do.
  */
 function sizeForBackup(o: Observed, { members }: Bootstrap): RuleVerdict | undefined {
   const first = o.members.find(({ name }) => name === members[0]);
@@ -114,7 +117,10 @@ function sizeForBackup(o: Observed, { members }: Bootstrap): RuleVerdict | undef
   return actIfAny('GrowingVolume', message, latchStep(first, { grownSize }));
 }
 
-/** Deletes the Pods of PVCs that are being deleted: Kubernetes deletes a PVC only after its Pod. The rule `bootstrap` then creates both again. */
+/**
+ * Deletes the Pods of PVCs that are being deleted: Kubernetes deletes a PVC only after its Pod. The rule `bootstrap`
+ * then creates both again.
+ */
 function deletePodsOfDeletedClaims(o: Observed): RuleVerdict | undefined {
   const podsOf = (m: ObservedMember): Step[] => [...deletePod(m), ...deleteRestorePod(m)];
   const members = o.members.filter((m) => m.claim?.deleting === true && podsOf(m).length > 0);
@@ -126,8 +132,8 @@ function deletePodsOfDeletedClaims(o: Observed): RuleVerdict | undefined {
 }
 
 /**
- * Drops unschedulable members from a new cluster's first members, so that it starts with an odd number of the ready ones. The rule `scale`
- * creates the others again, and they join as learners.
+ * Drops unschedulable members from a new cluster's first members, so that it starts with an odd number of the ready
+ * ones. The rule `scale` creates the others again, and they join as learners.
  */
 function leaveOutUnschedulable(o: Observed, bootstrap: Bootstrap): RuleVerdict | undefined {
   const all = o.members.filter((m) => bootstrap.members.includes(m.name));
@@ -155,7 +161,10 @@ function removeUnchosenMembers(o: Observed, bootstrap: Bootstrap): RuleVerdict |
   );
 }
 
-/** The wait if some of the new names are taken: a PVC that an old cluster left must not become part of the new one, only because the names are equal. */
+/**
+ * The wait if some of the new names are taken: a PVC that an old cluster left must not become part of the new one, only
+ * because the names are equal.
+ */
 const waitForFreeNames = wait(
   'Bootstrapping',
   'The operator chooses other names for the first members, because objects with some of the names exist.',

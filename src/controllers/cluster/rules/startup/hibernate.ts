@@ -1,4 +1,5 @@
-// Size 0: no member runs, and the PVCs stay. The members stay in the membership list of etcd, and continue with their data later.
+// Size 0: no member runs, and the PVCs stay. The members stay in the membership list of etcd, and continue with their
+// data later.
 import { quorumSize } from '../../../../etcd/quorum.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { diskLossReason } from '../../assess/data.ts';
@@ -34,7 +35,10 @@ export const hibernateRule: Rule = {
 /** Verdict fields that skip the rules which need running members. */
 const lacksRunningMembers = { lacks: ['running members'] } as const;
 
-/** Whether data lasts only as long as this Pod: its PVC is being deleted, or it still runs on a lost volume, and the other volumes are no quorum. */
+/**
+ * Whether data lasts only as long as this Pod: its PVC is being deleted, or it still runs on a lost volume, and the
+ * other volumes are no quorum.
+ */
 function losesDataWithPod(o: Observed, m: ObservedMember): boolean {
   if (m.claim === undefined) return false;
   const voters = presumedVoters(o);
@@ -73,7 +77,10 @@ function reportDeletedClaims(o: Observed): RuleVerdict | undefined {
   );
 }
 
-/** Whether the member has a PVC and its volume to start from again. PVCs of removed members do not count: these never start again. */
+/**
+ * Whether the member has a PVC and its volume to start from again. PVCs of removed members do not count: these never
+ * start again.
+ */
 const keepsData = (o: Observed, m: ObservedMember): boolean =>
   m.claim !== undefined && diskLossReason(m) === undefined && !isFormerMember(o, m);
 

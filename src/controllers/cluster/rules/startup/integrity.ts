@@ -1,4 +1,5 @@
-// Finds members whose data differs, and keeps clients away from them. The rule `departures` replaces a member with other data than most voters.
+// Finds members whose data differs, and keeps clients away from them. The rule `departures` replaces a member with
+// other data than most voters.
 // Why members can start without their check at boot: docs/decisions/0013-the-check-at-boot-in-a-cold-start.md
 import { isAlarmRaised } from '../../assess/alarms.ts';
 import {
@@ -24,7 +25,9 @@ import { dueHashCompaction } from '../../assess/hash-compaction.ts';
 import { hasFailedBootCheck } from '../../assess/starts.ts';
 import { fullHashNotice, waitForStarts } from '../../gates/starts.ts';
 
-/** The rule that compares the members' data, and marks those that differ from the majority, so that clients stay away. */
+/**
+ * The rule that compares the members' data, and marks those that differ from the majority, so that clients stay away.
+ */
 export const integrityRule: Rule = {
   name: 'integrity',
   does: 'Compares the data of members, and notes which ones have other data than most voters.',
@@ -40,8 +43,8 @@ export const integrityRule: Rule = {
 };
 
 /**
- * Records on the PVC that etcd's corruption check has failed, before any rule deletes the Pod, which has the only proof. After the next compaction the
- * member would start, and serve wrong data.
+ * Records on the PVC that etcd's corruption check has failed, before any rule deletes the Pod, which has the only
+ * proof. After the next compaction the member would start, and serve wrong data.
  */
 function noteFailedChecks(o: Observed): RuleVerdict | undefined {
   const failed = o.members.filter(hasFailedBootCheck);
@@ -52,7 +55,10 @@ function noteFailedChecks(o: Observed): RuleVerdict | undefined {
 /** The step that annotates a member's PVC to say that its data differs from that of the others, or must be compared. */
 const markDataDiffers = (m: ObservedMember) => latchStep(m, { data: 'Differs' });
 
-/** Marks members as verified that awaited a hash comparison and have the data of the majority, and enables their corruption check at boot again. */
+/**
+ * Marks members as verified that awaited a hash comparison and have the data of the majority, and enables their
+ * corruption check at boot again.
+ */
 function acceptMatchingMembers(o: Observed): RuleVerdict | undefined {
   const equal = votersWithRightData(o).filter((m) => awaitsComparison(o, m));
   const steps = equal.flatMap((m) => acceptStart(o, m, m.latch.data === 'Differs' ? { data: 'Same' } : {}));
@@ -70,7 +76,9 @@ function markOutvotedMembers(o: Observed): RuleVerdict | undefined {
   return actIfAny('ComparingData', message, wrong.flatMap(markDataDiffers));
 }
 
-/** Marks members that are down as suspect: the alarm says that data differs, and all members that answer have the same. */
+/**
+ * Marks members that are down as suspect: the alarm says that data differs, and all members that answer have the same.
+ */
 function markSuspectMembers(o: Observed): RuleVerdict | undefined {
   if (!isAlarmRaised(o, 'CORRUPT') || !haveAllSameData(o)) return undefined;
   const down = voters(o).filter((m) => isDown(o, m) && m.latch.data !== 'Differs');
@@ -111,7 +119,10 @@ function reportDifferentData(o: Observed): RuleVerdict | undefined {
   return isDataSuspect(o) ? waitForComparison(o) : waitForStarts(o);
 }
 
-/** Whether data is in doubt, and the members have not given equal answers yet. An EtcdOperation that asks for a comparison holds nothing back. */
+/**
+ * Whether data is in doubt, and the members have not given equal answers yet. An EtcdOperation that asks for a
+ * comparison holds nothing back.
+ */
 const isComparisonPending = (o: Observed): boolean =>
   integrityDoubts(o).length > 0 && healthyVoters(o).length > 0 && !haveAllSameData(o);
 
@@ -155,7 +166,9 @@ function reportOutvoted(o: Observed, wrong: readonly ObservedMember[]): Held {
   });
 }
 
-/** Reports that no majority has the same data. Stalls unless a person has named members to replace, which still leave. */
+/**
+ * Reports that no majority has the same data. Stalls unless a person has named members to replace, which still leave.
+ */
 function reportUndecided(o: Observed): Held {
   const named = corruptVoters(o);
   const isServed = !healthyVoters(o).some((m) => awaitsComparison(o, m));

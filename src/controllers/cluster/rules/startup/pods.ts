@@ -1,5 +1,5 @@
-// Each member that has a PVC gets a Pod: also after a cold start, an eviction or a deleted Pod. A new Pod cannot start a second cluster,
-// because the ticket decides how etcd starts.
+// Each member that has a PVC gets a Pod: also after a cold start, an eviction or a deleted Pod. A new Pod cannot start
+// a second cluster, because the ticket decides how etcd starts.
 import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { isColdStart } from '../../assess/starts.ts';
@@ -51,8 +51,8 @@ export const podsRule: Rule = {
 };
 
 /**
- * Deletes a Pod that has ended for good, for example by an eviction: it never restarts, and keeps its name. Where its PVC is being deleted, the Pod
- * stays: the data would be lost with it.
+ * Deletes a Pod that has ended for good, for example by an eviction: it never restarts, and keeps its name. Where its
+ * PVC is being deleted, the Pod stays: the data would be lost with it.
  */
 function deleteFinishedPod(o: Observed) {
   const ended = o.members.find(
@@ -67,8 +67,9 @@ function deleteFinishedPod(o: Observed) {
 }
 
 /**
- * Deletes the Pods of new members while an established member lacks room, on a node or in a quota. A new member can have taken that room, and can never
- * join without the other. It keeps its PVC, and gets another Pod when every established member is scheduled.
+ * Deletes the Pods of new members while an established member lacks room, on a node or in a quota. A new member can
+ * have taken that room, and can never join without the other. It keeps its PVC, and gets another Pod when every
+ * established member is scheduled.
  */
 function preemptNewMembers(o: Observed) {
   const waiting = unschedulableMembers(o);
@@ -83,10 +84,11 @@ function preemptNewMembers(o: Observed) {
 }
 
 /**
- * Gives failing Pods the current spec. If no member runs the spec of a failing Pod, a later change of the spec can help: a fixed image, a smaller
- * request, a removed flag. Replacing such Pods costs nothing, because none of them works, and it needs no quorum. If another member runs the same spec,
- * the spec is not the cause, and the Pod keeps it: a failing Pod of the new spec would look like a fault of the new spec.
- * But a Pod that the quorum needs always gets the spec: no rollout would bring it.
+ * Gives failing Pods the current spec. If no member runs the spec of a failing Pod, a later change of the spec can
+ * help: a fixed image, a smaller request, a removed flag. Replacing such Pods costs nothing, because none of them
+ * works, and it needs no quorum. If another member runs the same spec, the spec is not the cause, and the Pod keeps it:
+ * a failing Pod of the new spec would look like a fault of the new spec. But a Pod that the quorum needs always gets
+ * the spec: no rollout would bring it.
  */
 function recreateFailingPods(o: Observed) {
   if (specProblems(o).length > 0) return undefined;
@@ -133,7 +135,10 @@ function latchRollback(o: Observed, m: ObservedMember, version: string): Step[] 
   return isNew ? latchStep(m, { rolledBackFrom: own }) : [];
 }
 
-/** Whether a new member lacks a node, a volume or an image. That others run with the same spec proves nothing: they run elsewhere. */
+/**
+ * Whether a new member lacks a node, a volume or an image. That others run with the same spec proves nothing: they run
+ * elsewhere.
+ */
 const isUnreadyNewMember = (o: Observed, m: ObservedMember): boolean =>
   isNewMember(o, m) && !isReadyToStart(m) && (mayHavePod(o, m) || isInMemory(o, m));
 
@@ -149,8 +154,8 @@ const isFailing = ({ pod, ticket }: ObservedMember): boolean =>
     (pod.container.state === 'awaitsTicket' && ticket === undefined));
 
 /**
- * Creates the missing Pods of members. If all Pods are missing, they are sometimes created one after another. The first ones then start without the
- * check at boot as well.
+ * Creates the missing Pods of members. If all Pods are missing, they are sometimes created one after another. The first
+ * ones then start without the check at boot as well.
  */
 function createMissingPods(o: Observed) {
   const missing = o.members.filter(

@@ -1,5 +1,5 @@
-// A new cluster that starts with a snapshot has one first member. Its volume gets the data before its Pod exists. The other members join later,
-// as learners.
+// A new cluster that starts with a snapshot has one first member. Its volume gets the data before its Pod exists. The
+// other members join later, as learners.
 import { startsEmpty } from '../../../../crd/helpers/from-backup.ts';
 import { annotations, labels } from '../../../../crd/labels.ts';
 import { rfc3339 } from '../../../../values/time.ts';
@@ -33,7 +33,10 @@ import { deletePod, touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
 
-/** The rule that restores a backup or a survivor's data to the first member of a new etcd cluster, and starts that member. */
+/**
+ * The rule that restores a backup or a survivor's data to the first member of a new etcd cluster, and starts that
+ * member.
+ */
 export const restoreRule: Rule = {
   name: 'restore',
   does: 'Restores data to the volume of the first member, and then starts this member alone. The data comes from a snapshot, or from an old member after a loss of quorum.',
@@ -57,13 +60,17 @@ function restoreFirstMember(o: Observed, record: Bootstrap): RuleVerdict | undef
   return prepareRestore(o, record, first) ?? restoreData(o, purpose, first) ?? startRestoredMember(o, record, first);
 }
 
-/** Before a restore to the first member: replaces or expands its PVC, or corrects its etcd version. Undefined if none of that is needed. */
+/**
+ * Before a restore to the first member: replaces or expands its PVC, or corrects its etcd version. Undefined if none of
+ * that is needed.
+ */
 const prepareRestore = (o: Observed, record: Bootstrap, first: ObservedMember): RuleVerdict | undefined =>
   replaceClaim(o, first) ?? growVolume(o, record, first) ?? reconcileRecoveryVersion(o, record, first);
 
 /**
- * Deletes the PVC if its EtcdSnapshot was recreated, or if it is still pending and the storage spec has changed. After a loss of quorum the member names
- * are final, but a PVC without a volume has no data, so a wrong class can be corrected.
+ * Deletes the PVC if its EtcdSnapshot was recreated, or if it is still pending and the storage spec has changed. After
+ * a loss of quorum the member names are final, but a PVC without a volume has no data, so a wrong class can be
+ * corrected.
  */
 function replaceClaim(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   // Only until the start of the member is noted: after that, the operator no longer reads the EtcdSnapshot.
@@ -81,7 +88,10 @@ function replaceClaim(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   );
 }
 
-/** Expands the volume if the user has raised `storage.size` because the data needs more room. No member runs yet, so the rule `storage` is skipped. */
+/**
+ * Expands the volume if the user has raised `storage.size` because the data needs more room. No member runs yet, so the
+ * rule `storage` is skipped.
+ */
 function growVolume(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerdict | undefined {
   const { size } = o.cluster.spec.storage;
   if (m.claim === undefined || !canGrow(o, m)) return undefined;
@@ -93,8 +103,8 @@ function growVolume(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerd
 }
 
 /**
- * The status advice if a quorum recovery from one survivor's data keeps failing: fix the Pod's settings, or else use the survivor with the
- * next longest log, or a snapshot if there is none.
+ * The status advice if a quorum recovery from one survivor's data keeps failing: fix the Pod's settings, or else use
+ * the survivor with the next longest log, or a snapshot if there is none.
  */
 function failedRecoveryAdvice(o: Observed, record: Bootstrap): string {
   const chosen = survivorOf(o, record) ?? '';
@@ -120,7 +130,10 @@ const bootstrapRestoreContext = (o: Observed, record: Bootstrap): RestoreContext
   lacks: ['running members'],
 });
 
-/** Creates the PVC to restore to, for the first member. Stalls if that member has started before, and so has lost its volume. */
+/**
+ * Creates the PVC to restore to, for the first member. Stalls if that member has started before, and so has lost its
+ * volume.
+ */
 function createFirstMemberClaim(
   o: Observed,
   context: RestoreContext,
@@ -145,7 +158,10 @@ function createFirstMemberClaim(
   );
 }
 
-/** Stalls if the first member lost its volume after its start. With another one, it would have to be restored again under its old identity. */
+/**
+ * Stalls if the first member lost its volume after its start. With another one, it would have to be restored again
+ * under its old identity.
+ */
 const stallOnLostVolume = (o: Observed, name: string): Held =>
   stalled(
     'BootstrapInterrupted',
@@ -156,7 +172,10 @@ const stallOnLostVolume = (o: Observed, name: string): Held =>
     },
   );
 
-/** Starts the member with a ticket that is voided from the start, because it has its data. Without the data, etcd would refuse to start. */
+/**
+ * Starts the member with a ticket that is voided from the start, because it has its data. Without the data, etcd would
+ * refuse to start.
+ */
 function startRestoredMember(o: Observed, record: Bootstrap, first: ObservedMember): RuleVerdict | undefined {
   const stuck = stallOnStrandedVolume(o, record, first);
   if (stuck !== undefined) return stuck;
@@ -184,7 +203,10 @@ function startRestoredMember(o: Observed, record: Bootstrap, first: ObservedMemb
   return actIfAny('StartingMembers', `The operator starts ${first.name} with ${describeRestoredData(record)}.`, steps);
 }
 
-/** Stalls a restore in place or a recovery whose first member finds no node for long. Its volume is possibly on a node that is gone. */
+/**
+ * Stalls a restore in place or a recovery whose first member finds no node for long. Its volume is possibly on a node
+ * that is gone.
+ */
 function stallOnStrandedVolume(o: Observed, record: Bootstrap, first: ObservedMember): Held | undefined {
   const isRepeatable = areAllSurvivorsUsable(o, record);
   if (!isRecovering(o) || !isRepeatable || first.pod?.unschedulableSince === undefined || !isNewMemberOverdue(o, first))

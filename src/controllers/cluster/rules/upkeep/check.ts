@@ -1,5 +1,5 @@
-// Notes a CheckPerformance before its agent exists, and deletes its keys afterwards. The note is on the cluster, so it outlasts the agent, the
-// operator and the EtcdOperation.
+// Notes a CheckPerformance before its agent exists, and deletes its keys afterwards. The note is on the cluster, so it
+// outlasts the agent, the operator and the EtcdOperation.
 import { openChecks, runningCheck } from '../../assess/check.ts';
 import { leaderOf } from '../../assess/members.ts';
 import { act, wait, withLowPriority, type Rule, type RuleVerdict } from '../../gates/rule.ts';

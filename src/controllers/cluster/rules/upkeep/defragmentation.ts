@@ -1,5 +1,5 @@
-// Gives unused space of databases back to the disk before they are full. Mostly a restart does that: see assess/restart.ts.
-// Here are the members for which a restart is worse, and the EtcdOperations of type Defragment.
+// Gives unused space of databases back to the disk before they are full. Mostly a restart does that: see
+// assess/restart.ts. Here are the members for which a restart is worse, and the EtcdOperations of type Defragment.
 import { isCreatedAfter, parseTimeMs } from '../../../../values/time.ts';
 import { isAlarmRaised } from '../../assess/alarms.ts';
 import { healthyVoters, isVoter, leaderOf, voterCount } from '../../assess/members.ts';
@@ -31,7 +31,10 @@ function defragmentOnRequest(o: Observed): RuleVerdict | undefined {
   return undefined;
 }
 
-/** The voters that the operation covers, and that were not defragmented since its creation. Without a name in it, it covers all. */
+/**
+ * The voters that the operation covers, and that were not defragmented since its creation. Without a name in it, it
+ * covers all.
+ */
 const membersLeftToDefragment = (
   o: Observed,
   { createdAt, spec: { member } }: OpenOperationTask,
@@ -47,7 +50,10 @@ const membersLeftToDefragment = (
 const firstPreferringFollowers = (o: Observed, members: readonly ObservedMember[]): ObservedMember | undefined =>
   members.find((m) => m !== leaderOf(o)) ?? members[0];
 
-/** Defragments a member for an EtcdOperation of type Defragment, in a maintenance window unless the operation ignores that. */
+/**
+ * Defragments a member for an EtcdOperation of type Defragment, in a maintenance window unless the operation ignores
+ * that.
+ */
 function defragmentForOperation(
   o: Observed,
   m: ObservedMember,
@@ -60,8 +66,8 @@ function defragmentForOperation(
 }
 
 /**
- * Defragments a member with much unused space, unless a restart will. An only member blocks all clients meanwhile, so there only a nearly full database
- * is a reason.
+ * Defragments a member with much unused space, unless a restart will. An only member blocks all clients meanwhile, so
+ * there only a nearly full database is a reason.
  */
 function defragmentWhenDue(o: Observed): RuleVerdict | undefined {
   if (healthyVoters(o).length < voterCount(o)) return undefined;

@@ -1,5 +1,5 @@
-// Fault injection: ends the Pod of the leader for a CheckPerformance. The usual rules repair. A fault that is not safe in its time is left out, and the verdict
-// says so.
+// Fault injection: ends the Pod of the leader for a CheckPerformance. The usual rules repair. A fault that is not safe
+// in its time is left out, and the verdict says so.
 import { checkRequestOf } from '../../../../crd/schema/check-request.ts';
 import type { CheckNote, Fault } from '../../../../crd/schema/check.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
@@ -27,15 +27,15 @@ export const faultsRule: Rule = {
 };
 
 /**
- * Whether the test has finished writing. A Pod that has gone by now has possibly gone after the last write. Then nobody has measured the fault, and it
- * must not count.
+ * Whether the test has finished writing. A Pod that has gone by now has possibly gone after the last write. Then nobody
+ * has measured the fault, and it must not count.
  */
 const isWritePhaseOver = ({ now }: Observed, { spec, check }: OpenOperationTask): boolean =>
   now - parseTimeMs(check?.writingTime ?? '') > checkRequestOf(spec).durationMs;
 
 /**
- * Records a fault as done once its Pod is gone or terminating. The note names the Pod before its eviction, so a fault counts once, wherever the operator
- * is killed.
+ * Records a fault as done once its Pod is gone or terminating. The note names the Pod before its eviction, so a fault
+ * counts once, wherever the operator is killed.
  */
 function recordInjectedFault({ members }: Observed, { ending, ...note }: CheckNote): Act | undefined {
   if (ending === undefined || members.some(({ pod }) => pod?.uid === ending.podUID && !pod.deleting)) return undefined;
@@ -70,14 +70,20 @@ function dueFault({ now }: Observed, { spec, check }: OpenOperationTask, happene
   return elapsedMs >= dueMs && elapsedMs <= durationMs - faultFreeEndMs ? all[happened] : undefined;
 }
 
-/** Whether the leader may be stopped now. Not on a cordoned node: the new Pod gets no node if its volume belongs to that one. */
+/**
+ * Whether the leader may be stopped now. Not on a cordoned node: the new Pod gets no node if its volume belongs to that
+ * one.
+ */
 const isFaultSafe = (o: Observed, leader: ObservedMember, { spec }: OpenOperationTask): boolean =>
   isFullyHealthy(o) &&
   !isInMemory(o, leader) &&
   !isOnCordonedNode(o, leader) &&
   (spec.ignoreWindow || windowClosedNow(o) === undefined);
 
-/** Whether there are three voters or more, all ready and on the current spec, and the PodDisruptionBudget allows an eviction. */
+/**
+ * Whether there are three voters or more, all ready and on the current spec, and the PodDisruptionBudget allows an
+ * eviction.
+ */
 function isFullyHealthy(o: Observed): boolean {
   const serving = healthyVoters(o).filter(({ pod }) => pod?.ready === true && !pod.deleting);
   const isCalm = membersToUpdate(o).length === 0 && o.budget?.status?.disruptionsAllowed !== 0;

@@ -1,4 +1,5 @@
-// Reports TLS Secrets that are missing, wrong, or belong to others, while the members still have good certificates. Everything else is more urgent.
+// Reports TLS Secrets that are missing, wrong, or belong to others, while the members still have good certificates.
+// Everything else is more urgent.
 import { haveAllCertificates } from '../../assess/tls.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import type { Rule } from '../../gates/rule.ts';

@@ -79,7 +79,10 @@ export const authSteps: StepDefinitions<AuthStep> = {
   },
 };
 
-/** The step that writes the ConfigMap in which the operator tracks the etcd users, roles and passwords that it has set. None if that is up to date. */
+/**
+ * The step that writes the ConfigMap in which the operator tracks the etcd users, roles and passwords that it has set.
+ * None if that is up to date.
+ */
 export function recordAuthNotes(o: Observed, notes: AuthNotes): readonly AuthStep[] {
   const { uid, owners = [], ...before } = o.authNotes ?? {};
   const pvcs = o.members.flatMap(({ name, claim }) =>
@@ -92,7 +95,10 @@ export function recordAuthNotes(o: Observed, notes: AuthNotes): readonly AuthSte
   return [{ kind: 'NoteAuth', notes: object, ...(uid === undefined ? {} : { uid }) }];
 }
 
-/** The step that records in a ConfigMap which Secret version the operator's etcd password is from, or that it must be set. See `AuthNotes.operator`. */
+/**
+ * The step that records in a ConfigMap which Secret version the operator's etcd password is from, or that it must be
+ * set. See `AuthNotes.operator`.
+ */
 export function recordOperatorPassword(o: Observed, operator: string | undefined): readonly AuthStep[] {
   const { operator: _, ...notes } = currentAuthNotes(o);
   return recordAuthNotes(o, operator === undefined ? notes : { ...notes, operator });

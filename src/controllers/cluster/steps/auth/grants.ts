@@ -1,4 +1,5 @@
-// Steps on the accounts of EtcdUsers. The seed of their passwords goes from its Secret to etcd's client, and never into a plan.
+// Steps on the accounts of EtcdUsers. The seed of their passwords goes from its Secret to etcd's client, and never into
+// a plan.
 import { passwordSeedKey, passwordSeedSecretName, type PasswordGeneration } from '../../../../crd/helpers/grants.ts';
 import { KubeError } from '../../../../errors.ts';
 import { configMapKind, secretKind, type ConfigMap, type ObjectMeta } from '../../../../kube/objects.ts';
@@ -13,7 +14,9 @@ import { memberEndpoint } from '../etcd.ts';
 
 /** A step on the etcd account of an EtcdUser, the ConfigMap of grants, or the seed Secret. */
 export type GrantStep =
-  /** Several calls, in their order. After a crash between any two, the next plan has the rest. `uid`: of the EtcdUser. */
+  /**
+   * Several calls, in their order. After a crash between any two, the next plan has the rest. `uid`: of the EtcdUser.
+   */
   | {
       readonly kind: 'ChangeAccount';
       readonly via: string;

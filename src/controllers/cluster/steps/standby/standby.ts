@@ -17,7 +17,9 @@ import { ownedObjectMetadata } from '../../desired/user-fields.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { namespacedName, type StepClients, type StepDefinitions } from '../definition.ts';
 
-/** A step that sets the phase of a standby, creates or deletes its feeder's Pod or key, or gives the feeder an order. */
+/**
+ * A step that sets the phase of a standby, creates or deletes its feeder's Pod or key, or gives the feeder an order.
+ */
 export type StandbyStep =
   | { readonly kind: 'SetPhase'; readonly phase: StandbyPhase }
   /** The status has the number before the Pod exists. */

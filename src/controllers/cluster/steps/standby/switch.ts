@@ -20,7 +20,10 @@ export interface MoveService {
   readonly selector: Readonly<Record<string, string | null>>;
   /** `Early`: the Service does not wait for the kubelets to call the members ready. `Try`: a dry run of that. */
   readonly how: 'Try' | 'Early' | 'Usual';
-  /** Only for a Service of an EtcdCluster: the owners that stay. Otherwise Kubernetes would delete the Service with the source. */
+  /**
+   * Only for a Service of an EtcdCluster: the owners that stay. Otherwise Kubernetes would delete the Service with the
+   * source.
+   */
   readonly owners?: readonly ObjectOwner[];
 }
 
@@ -32,7 +35,10 @@ export type SwitchStep =
   | { readonly kind: 'NoteReplaced'; readonly name: string; readonly uid: string; readonly note: string }
   | { readonly kind: 'DeleteOldPod'; readonly name: string; readonly uid: string; readonly dryRun?: true };
 
-/** The grace period for source Pods. It is short, because an etcd that shuts down waits for the open watches of its clients. */
+/**
+ * The grace period for source Pods. It is short, because an etcd that shuts down waits for the open watches of its
+ * clients.
+ */
 const sourcePodGraceSeconds = 1;
 
 /** How to execute and describe each step of a switch (cutover). */

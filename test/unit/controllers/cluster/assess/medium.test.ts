@@ -1,4 +1,5 @@
-// A cluster with members on volumes and members in memory: how the operator tells them apart, when data is lost, and which members are replaced.
+// A cluster with members on volumes and members in memory: how the operator tells them apart, when data is lost, and
+// which members are replaced.
 import { describe, expect, test } from '@jest/globals';
 import { leavingMembers } from '../../../../../src/controllers/cluster/gates/leaving.ts';
 import { dataLossReason } from '../../../../../src/controllers/cluster/assess/data.ts';

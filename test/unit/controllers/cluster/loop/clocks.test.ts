@@ -1,4 +1,5 @@
-// The clock of the operator is behind that of the API server, which gives each EtcdOperation its time. No work is done twice for that.
+// The clock of the operator is behind that of the API server, which gives each EtcdOperation its time. No work is done
+// twice for that.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';

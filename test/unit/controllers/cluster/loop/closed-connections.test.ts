@@ -1,4 +1,5 @@
-// The operator closes its connections to a member when its Pod is deleted, before etcd ends. Otherwise gRPC would reconnect for ever.
+// The operator closes its connections to a member when its Pod is deleted, before etcd ends. Otherwise gRPC would
+// reconnect for ever.
 import { expect, test } from '@jest/globals';
 import { feederClient } from '../../../../../src/agent/protocol/feeder-client.ts';
 import { ClusterMemory } from '../../../../../src/controllers/cluster/memory.ts';

@@ -1,4 +1,5 @@
-// All Pods are deleted at once: the loop against fakes. Members then start without etcd's check at boot, and the operator compares their data.
+// All Pods are deleted at once: the loop against fakes. Members then start without etcd's check at boot, and the
+// operator compares their data.
 import { expect, jest, test } from '@jest/globals';
 import { EtcdError } from '../../../../../src/errors.ts';
 import { podKind } from '../../../../../src/kube/objects.ts';

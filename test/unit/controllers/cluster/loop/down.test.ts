@@ -1,4 +1,5 @@
-// A member that is down gets a changed spec first: the loop against fakes. Either this repairs it, or it is replaced as before.
+// A member that is down gets a changed spec first: the loop against fakes. Either this repairs it, or it is replaced as
+// before.
 import { expect, test } from '@jest/globals';
 import { podKind } from '../../../../../src/kube/objects.ts';
 import { listAll, editSpec, isSettled, createSettled } from '../../../../support/loop/lifecycle.ts';

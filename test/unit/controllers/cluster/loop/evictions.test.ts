@@ -1,4 +1,5 @@
-// The operator restarts healthy members by eviction: others can evict at the same moment, and only the API server counts all evictions.
+// The operator restarts healthy members by eviction: others can evict at the same moment, and only the API server
+// counts all evictions.
 import { expect, test } from '@jest/globals';
 import { disruptionBudgetKind, podKind, type Pod } from '../../../../../src/kube/objects.ts';
 import { listAll, editSpec, isSettled, createSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';

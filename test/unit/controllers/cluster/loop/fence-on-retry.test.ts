@@ -1,4 +1,5 @@
-// A second attempt does not change the status. The operator must still write the status first, because another operator possibly decided meanwhile.
+// A second attempt does not change the status. The operator must still write the status first, because another operator
+// possibly decided meanwhile.
 import { expect, test } from '@jest/globals';
 import { EtcdError } from '../../../../../src/errors.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';

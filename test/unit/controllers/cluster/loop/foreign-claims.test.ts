@@ -1,4 +1,5 @@
-// Claims that are not the ones that members ran on: restored, copied or made by a person under a name of ours. Never deleted, never a member's.
+// Claims that are not the ones that members ran on: restored, copied or made by a person under a name of ours. Never
+// deleted, never a member's.
 import { describe, expect, test } from '@jest/globals';
 import { latchesRule } from '../../../../../src/controllers/cluster/rules/startup/latches.ts';
 import { leftoversRule } from '../../../../../src/controllers/cluster/rules/members/leftovers.ts';

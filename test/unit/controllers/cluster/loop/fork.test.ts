@@ -1,4 +1,5 @@
-// The tests of the loop go on from copies of an environment: one that forgot something, or shared it, would be another world than the one stopped.
+// The tests of the loop go on from copies of an environment: one that forgot something, or shared it, would be another
+// world than the one stopped.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import {

@@ -170,7 +170,10 @@ test('in a new etcd cluster, the same passwords are set again', async () => {
   expect(owners).toEqual(expect.arrayContaining(((await env.cluster()).status?.members ?? []).map(({ name }) => name)));
 }, 60_000);
 
-/** Kills the operator after each write of the change. `check` runs on what is left, and `end` after a new operator has finished. */
+/**
+ * Kills the operator after each write of the change. `check` runs on what is left, and `end` after a new operator has
+ * finished.
+ */
 async function killedAnywhere(check: () => Promise<void>, end: () => Promise<void>): Promise<void> {
   const before = env;
   for (let n = 1, isStopped = true; isStopped; n += 1) {

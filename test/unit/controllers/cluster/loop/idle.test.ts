@@ -1,4 +1,5 @@
-// A cluster at rest costs one call to each member, and its status is as early as without rest: the whole loop against fakes, on their clock.
+// A cluster at rest costs one call to each member, and its status is as early as without rest: the whole loop against
+// fakes, on their clock.
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { EtcdError } from '../../../../../src/errors.ts';

@@ -1,4 +1,5 @@
-// The operator checks new images before any member stops: the loop against fakes, with an image that cannot be pulled, or has another version.
+// The operator checks new images before any member stops: the loop against fakes, with an image that cannot be pulled,
+// or has another version.
 import { expect, test } from '@jest/globals';
 import { editSpec, identityOf, isSettled, createSettled } from '../../../../support/loop/lifecycle.ts';
 import { reconcileUntil } from '../../../../support/loop/loop-end.ts';

@@ -1,5 +1,5 @@
-// A change of `spec.integrity`: the loop against fakes. The settings reach etcd by the tickets, so a new Pod and its ticket must agree. That is also
-// true if the spec is set back in between.
+// A change of `spec.integrity`: the loop against fakes. The settings reach etcd by the tickets, so a new Pod and its
+// ticket must agree. That is also true if the spec is set back in between.
 import { expect, test } from '@jest/globals';
 import { configMapKind, podKind } from '../../../../../src/kube/objects.ts';
 import { listAll, editSpec, isSettled, createSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';

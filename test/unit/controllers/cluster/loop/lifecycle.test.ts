@@ -1,5 +1,6 @@
-// A whole cluster is deleted, made again, put to sleep and woken: the loop against fakes, stopped after every single write and finished by
-// another operator that had looked before. Always the same end, and no member, Pod or claim too many or too few.
+// A whole cluster is deleted, made again, put to sleep and woken: the loop against fakes, stopped after every single
+// write and finished by another operator that had looked before. Always the same end, and no member, Pod or claim too
+// many or too few.
 import { expect, test } from '@jest/globals';
 import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
 import {
@@ -244,7 +245,8 @@ const sleeps: readonly LifecycleCase[] = [
 const slowMachine = 120_000;
 
 /**
- * From where etcd is told of more members, or of fewer, it is growth, and has stories of its own (loop.test.ts, loop-members.test.ts).
+ * From where etcd is told of more members, or of fewer, it is growth, and has stories of its own (loop.test.ts,
+ * loop-members.test.ts).
  */
 test.each([...adoptions, ...others, ...orphans, ...sleeps])(
   '$title: stopped after each write, it is finished by one that had looked two writes before',

@@ -1,5 +1,6 @@
-// Members that move from volumes into memory and back: the loop against fakes. After each write the operator stops and another one continues, or a
-// Pod or a volume is lost. The end is always the same. No member starts on another medium than its data, and no write is lost.
+// Members that move from volumes into memory and back: the loop against fakes. After each write the operator stops and
+// another one continues, or a Pod or a volume is lost. The end is always the same. No member starts on another medium
+// than its data, and no write is lost.
 import { expect, test } from '@jest/globals';
 import { claimKind, podKind, type Kind, type KubeObject, type Pod } from '../../../../../src/kube/objects.ts';
 import { listAll, editSpec, isSettled, createSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';
@@ -102,7 +103,9 @@ test.each<[string, Medium, string]>([
   expect(operator.errors).toEqual([]);
 });
 
-/** Stopping after each write takes minutes, so only WORLDS=all does that. Otherwise the writes are a fixed selection. */
+/**
+ * Stopping after each write takes minutes, so only WORLDS=all does that. Otherwise the writes are a fixed selection.
+ */
 const stride = ({ turnAt }: Move): number => (runsAllCases ? 1 : turnAt === undefined ? 13 : 41);
 
 async function writesOf(start: TestEnv, move: Move): Promise<number> {

@@ -1,4 +1,5 @@
-// The Service of a member is lost, refused, or has a name that another object took. The other members work on, and the status says why.
+// The Service of a member is lost, refused, or has a name that another object took. The other members work on, and the
+// status says why.
 import { expect, test } from '@jest/globals';
 import { KubeError } from '../../../../../src/errors.ts';
 import { podKind, serviceKind } from '../../../../../src/kube/objects.ts';

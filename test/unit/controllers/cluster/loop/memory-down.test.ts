@@ -1,5 +1,5 @@
-// A downgrade of members in memory. A new Pod would lose the data, and no replacement can join during a downgrade. So the Pods get only the new
-// image, and members with the whole spec replace them after the downgrade.
+// A downgrade of members in memory. A new Pod would lose the data, and no replacement can join during a downgrade. So
+// the Pods get only the new image, and members with the whole spec replace them after the downgrade.
 import { describe, expect, test } from '@jest/globals';
 import { leavingMembers } from '../../../../../src/controllers/cluster/gates/leaving.ts';
 import { podHashesOf } from '../../../../../src/controllers/cluster/desired/pod.ts';

@@ -1,4 +1,5 @@
-// Other objects have names that the cluster needs. This holds back only the rules that need the names, and never the repair of members.
+// Other objects have names that the cluster needs. This holds back only the rules that need the names, and never the
+// repair of members.
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { disruptionBudgetKind, claimKind, serviceKind } from '../../../../../src/kube/objects.ts';

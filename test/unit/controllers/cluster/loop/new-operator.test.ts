@@ -1,4 +1,5 @@
-// A new operator process while a member is down: the loop against fakes. The last process passes on for how long it has seen that.
+// A new operator process while a member is down: the loop against fakes. The last process passes on for how long it has
+// seen that.
 import { expect, test } from '@jest/globals';
 import { createSettled } from '../../../../support/loop/lifecycle.ts';
 import { reconcileUntil } from '../../../../support/loop/loop-end.ts';

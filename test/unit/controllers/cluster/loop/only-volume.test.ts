@@ -1,4 +1,5 @@
-// A larger volume for the only voter. If its quota changes too, a member with a volume of the new size replaces the voter.
+// A larger volume for the only voter. If its quota changes too, a member with a volume of the new size replaces the
+// voter.
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';

@@ -1,4 +1,5 @@
-// An operator that is started with another cluster domain (outside of the cluster, say): its members are still its members.
+// An operator that is started with another cluster domain (outside of the cluster, say): its members are still its
+// members.
 import { expect, test } from '@jest/globals';
 import { feederClient } from '../../../../../src/agent/protocol/feeder-client.ts';
 import { ClusterMemory } from '../../../../../src/controllers/cluster/memory.ts';

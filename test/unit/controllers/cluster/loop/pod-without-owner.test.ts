@@ -1,4 +1,5 @@
-// A user removed the owner of a Pod. The Pod would outlive the cluster, and the PVCs would stay, whatever the spec says.
+// A user removed the owner of a Pod. The Pod would outlive the cluster, and the PVCs would stay, whatever the spec
+// says.
 import { expect, test } from '@jest/globals';
 import { retainedRule } from '../../../../../src/controllers/cluster/rules/objects/retained.ts';
 import { podKind } from '../../../../../src/kube/objects.ts';

@@ -1,4 +1,5 @@
-// Restores to a moment of a history: the whole loop against fakes. What the agents do with real data is in test/contract/history/etcd-recovery-targets.contract.ts.
+// Restores to a moment of a history: the whole loop against fakes. What the agents do with real data is in
+// test/contract/history/etcd-recovery-targets.contract.ts.
 import { expect, test } from '@jest/globals';
 import { taskVariable } from '../../../../../src/agent/protocol/task.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../../src/crd/kinds.ts';

@@ -1,5 +1,5 @@
-// A cluster with users loses two of three volumes: the whole loop against fakes. The users come with the data, the operator keeps its access, and
-// it still removes users that the spec no longer lists.
+// A cluster with users loses two of three volumes: the whole loop against fakes. The users come with the data, the
+// operator keeps its access, and it still removes users that the spec no longer lists.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { claimKind, podKind } from '../../../../../src/kube/objects.ts';

@@ -1,5 +1,5 @@
-// A further volume is lost during a quorum recovery: the whole loop against fakes. The operator repeats the copy or abandons the recovery, and never
-// ends the last copy of the data.
+// A further volume is lost during a quorum recovery: the whole loop against fakes. The operator repeats the copy or
+// abandons the recovery, and never ends the last copy of the data.
 import { expect, test } from '@jest/globals';
 import type { EtcdClusterStatus } from '../../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../../../src/crd/schema/etcdoperation.ts';
@@ -105,7 +105,10 @@ test.each([
   expect((await env.cluster()).status).toMatchObject({ size: 3, recoveries: [{ clusterID, operation: 'back' }] });
 });
 
-/** Until the Pod that copies the data exists, with a container that stays in this state. Resolves to the name of the new member. */
+/**
+ * Until the Pod that copies the data exists, with a container that stays in this state. Resolves to the name of the new
+ * member.
+ */
 async function untilCopying(
   { env }: Lost,
   operator: TestOperator,

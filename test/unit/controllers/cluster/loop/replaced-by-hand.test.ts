@@ -1,4 +1,5 @@
-// A person replaces a member by hand, as the status says: the cluster grows back, and nothing of the old member blocks it.
+// A person replaces a member by hand, as the status says: the cluster grows back, and nothing of the old member blocks
+// it.
 import { expect, test } from '@jest/globals';
 import { fromHex } from '../../../../../src/etcd/endpoint.ts';
 import { claimKind, podKind } from '../../../../../src/kube/objects.ts';

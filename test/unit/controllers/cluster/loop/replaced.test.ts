@@ -1,4 +1,5 @@
-// One of our clusters is the source of a switch: the loop against fakes. The alarm CORRUPT with the role is a fence, and without it corruption.
+// One of our clusters is the source of a switch: the loop against fakes. The alarm CORRUPT with the role is a fence,
+// and without it corruption.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';

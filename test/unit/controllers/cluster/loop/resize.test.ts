@@ -1,4 +1,5 @@
-// Changed `resources` reach running Pods: the loop against fakes. Where that is impossible, members restart, and the status says why.
+// Changed `resources` reach running Pods: the loop against fakes. Where that is impossible, members restart, and the
+// status says why.
 import { describe, expect, test } from '@jest/globals';
 import type { Resources } from '../../../../../src/controllers/cluster/desired/amounts.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';

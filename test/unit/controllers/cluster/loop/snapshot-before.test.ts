@@ -1,5 +1,5 @@
-// A snapshot before a change of the version: the loop against fakes. No member changes before the snapshot is complete, and there is one
-// snapshot for each change, also if the operator stops after any write.
+// A snapshot before a change of the version: the loop against fakes. No member changes before the snapshot is complete,
+// and there is one snapshot for each change, also if the operator stops after any write.
 import { expect, test } from '@jest/globals';
 import { etcdSnapshots } from '../../../../../src/crd/kinds.ts';
 import { expectAnotherFinishes } from '../../../../support/loop/interruptions.ts';

@@ -1,4 +1,5 @@
-// After the takeover, the users that came with the data keep their access, the operator gets in, and no member restarts.
+// After the takeover, the users that came with the data keep their access, the operator gets in, and no member
+// restarts.
 import { expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../src/controllers/cluster/assess/auth/auth.ts';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';

@@ -266,7 +266,10 @@ async function expectTrust(env: TestEnv): Promise<void> {
   }
 }
 
-/** At most one member listens elsewhere than the others look for it, and no member with https has a peer without a certificate. */
+/**
+ * At most one member listens elsewhere than the others look for it, and no member with https has a peer without a
+ * certificate.
+ */
 async function expectConnected(env: TestEnv): Promise<void> {
   const running = (await podsOf(env)).filter(({ status }) => status?.phase === 'Running');
   const host = running.find((pod) => pod.status?.podIP !== undefined)?.status?.podIP ?? '';

@@ -9,7 +9,10 @@ import { agentSource } from '../../../../support/builders/agents.ts';
 import { untilSettled } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
-/** Passes over a settled cluster. The other tool makes its change before each pass in `isTurn`. Returns the errors of the passes. */
+/**
+ * Passes over a settled cluster. The other tool makes its change before each pass in `isTurn`. Returns the errors of
+ * the passes.
+ */
 async function fight(env: TestEnv, passes: number, isTurn: (pass: number) => boolean): Promise<unknown[]> {
   await env.create(1);
   await untilSettled(env, new TestOperator(env));

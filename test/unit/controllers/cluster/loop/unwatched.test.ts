@@ -1,4 +1,5 @@
-// The operator does not watch volumes, StorageClasses and admission policies. It notices their changes nevertheless, also while nothing else changes.
+// The operator does not watch volumes, StorageClasses and admission policies. It notices their changes nevertheless,
+// also while nothing else changes.
 import { expect, test } from '@jest/globals';
 import { protectionPolicy } from '../../../../../src/crd/labels.ts';
 import {

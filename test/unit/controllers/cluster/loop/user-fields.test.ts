@@ -1,4 +1,5 @@
-// The whole loop against fakes: the operator adds and removes labels, annotations and fields of the spec, and changes nothing else.
+// The whole loop against fakes: the operator adds and removes labels, annotations and fields of the spec, and changes
+// nothing else.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import {

@@ -1,5 +1,5 @@
-// Upgrades and downgrades: the loop against fakes. After each write the operator stops, and another one continues with an older observation. The end is
-// always the same. No member starts on data that it cannot read, and no write is lost.
+// Upgrades and downgrades: the loop against fakes. After each write the operator stops, and another one continues with
+// an older observation. The end is always the same. No member starts on data that it cannot read, and no write is lost.
 import { expect, test } from '@jest/globals';
 import { editSpec, identityOf } from '../../../../support/loop/lifecycle.ts';
 import { expectAnotherFinishes } from '../../../../support/loop/interruptions.ts';
@@ -66,7 +66,9 @@ test('a step of an upgrade ends with the patch that it began with, although the 
   expect([...seen].sort()).toEqual(['3.5.35', '3.6.15', '3.7.3']);
 });
 
-/** Stopping after each write takes minutes, so only WORLDS=all does that. Otherwise the writes are a fixed selection. */
+/**
+ * Stopping after each write takes minutes, so only WORLDS=all does that. Otherwise the writes are a fixed selection.
+ */
 const stride = ({ title }: VersionChange): number =>
   runsAllCases || title === 'one minor up' || title === 'from 3.6 down to 3.5' ? 1 : 9;
 

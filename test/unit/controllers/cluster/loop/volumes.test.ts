@@ -1,5 +1,6 @@
-// Volumes that grow, and members that move to new volumes: the loop against fakes. After each write the operator stops, and another one continues
-// with an older observation. The end is always the same. No quota is larger than its volume allows, and no write is lost.
+// Volumes that grow, and members that move to new volumes: the loop against fakes. After each write the operator stops,
+// and another one continues with an older observation. The end is always the same. No quota is larger than its volume
+// allows, and no write is lost.
 import { expect, test } from '@jest/globals';
 import { storageClassKind } from '../../../../../src/kube/objects.ts';
 import { quotaForVolume } from '../../../../../src/etcd/arguments.ts';
@@ -204,7 +205,9 @@ test.each(moves)('$title, without interruption', async (move) => {
   expect(operator.errors).toEqual([]);
 });
 
-/** Stopping after each write takes minutes, so only WORLDS=all does that. Otherwise the writes are a fixed selection. */
+/**
+ * Stopping after each write takes minutes, so only WORLDS=all does that. Otherwise the writes are a fixed selection.
+ */
 const stride = ({ title }: Move): number =>
   runsAllCases || title === 'growth' || title === 'another class of the only voter' ? 1 : 13;
 

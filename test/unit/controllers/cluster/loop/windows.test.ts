@@ -1,5 +1,5 @@
-// A rollout waits for a maintenance window: the loop against fakes. It starts when a window opens, and stops between two members when the window
-// closes. Repairs never wait.
+// A rollout waits for a maintenance window: the loop against fakes. It starts when a window opens, and stops between
+// two members when the window closes. Repairs never wait.
 import { expect, test } from '@jest/globals';
 import { podKind } from '../../../../../src/kube/objects.ts';
 import { listAll, editSpec, isSettled, createSettled } from '../../../../support/loop/lifecycle.ts';

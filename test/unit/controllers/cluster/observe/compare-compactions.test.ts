@@ -1,4 +1,5 @@
-// Voters whose data differs are found by the hashes that they keep of compactions: once for each compaction, and without a full read.
+// Voters whose data differs are found by the hashes that they keep of compactions: once for each compaction, and
+// without a full read.
 import { beforeEach, expect, test } from '@jest/globals';
 import { compareCompaction } from '../../../../../src/controllers/cluster/observe/compactions.ts';
 import type { CompactionHashCheck } from '../../../../../src/controllers/cluster/observed/answer.ts';

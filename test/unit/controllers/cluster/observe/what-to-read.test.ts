@@ -1,4 +1,5 @@
-// What an observation reads in addition to the labelled objects and the answers of members. Each read costs a request at every observation.
+// What an observation reads in addition to the labelled objects and the answers of members. Each read costs a request
+// at every observation.
 import { describe, expect, test } from '@jest/globals';
 import {
   relatedToRead,

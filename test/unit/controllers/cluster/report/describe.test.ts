@@ -1,6 +1,6 @@
 // What `kubectl describe` prints of a cluster in trouble, for each situation. Read the diff of test/fixtures/describe
-// like a person who was woken by an alert. At every look the test also compares the status with the state of the fakes, and looks without
-// a change must leave the status as it is.
+// like a person who was woken by an alert. At every look the test also compares the status with the state of the fakes,
+// and looks without a change must leave the status as it is.
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe as group, expect, test } from '@jest/globals';

@@ -1,5 +1,5 @@
-// Two of three disks were emptied. Their members crash again and again, and run for a moment each time. They stay lost meanwhile, so that
-// `recovery.quorumLoss.after` comes to its end.
+// Two of three disks were emptied. Their members crash again and again, and run for a moment each time. They stay lost
+// meanwhile, so that `recovery.quorumLoss.after` comes to its end.
 import { expect, test } from '@jest/globals';
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';

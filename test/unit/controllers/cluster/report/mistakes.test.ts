@@ -1,4 +1,5 @@
-// A mistake in the spec, as people and tools see it: `kubectl get` shows only the message, and Flux only the conditions.
+// A mistake in the spec, as people and tools see it: `kubectl get` shows only the message, and Flux only the
+// conditions.
 import { expect, test } from '@jest/globals';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';

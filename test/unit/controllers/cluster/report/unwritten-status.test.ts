@@ -1,4 +1,5 @@
-// If the operator is not allowed to read or write the status, the log, a metric and /readyz say so. /readyz uses denied().
+// If the operator is not allowed to read or write the status, the log, a metric and /readyz say so. /readyz uses
+// denied().
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
 import { createNamespaceBudgets } from '../../../../../src/controllers/runtime/budgets.ts';

@@ -1,5 +1,5 @@
-// The operator notes a removal before it removes a voter. If the cluster is deleted in between, the new cluster does not take over that PVC.
-// The voter can still be needed for quorum: the plan says how to take the PVC over.
+// The operator notes a removal before it removes a voter. If the cluster is deleted in between, the new cluster does
+// not take over that PVC. The voter can still be needed for quorum: the plan says how to take the PVC over.
 import { expect, test } from '@jest/globals';
 import { quorumRule } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import { retainedRule } from '../../../../../src/controllers/cluster/rules/objects/retained.ts';

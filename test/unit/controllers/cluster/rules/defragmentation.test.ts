@@ -1,4 +1,5 @@
-// Unused space goes back to the disk before a database is full: by a restart, while the member runs, or as an EtcdOperation asks.
+// Unused space goes back to the disk before a database is full: by a restart, while the member runs, or as an
+// EtcdOperation asks.
 import { describe, expect, test } from '@jest/globals';
 import { isOutdated } from '../../../../../src/controllers/cluster/assess/outdated.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';

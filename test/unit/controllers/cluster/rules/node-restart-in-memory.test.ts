@@ -1,4 +1,5 @@
-// Storage in memory outlives a container, not its node: after a restart of the node the Pod is the same, and its memory is empty.
+// Storage in memory outlives a container, not its node: after a restart of the node the Pod is the same, and its memory
+// is empty.
 import { expect, test } from '@jest/globals';
 import { dataLossReason } from '../../../../../src/controllers/cluster/assess/data.ts';
 import { departuresRule } from '../../../../../src/controllers/cluster/rules/members/departures.ts';

@@ -1,5 +1,5 @@
-// After a loss of quorum, the old members end before the new etcd cluster starts. A Pod on a node that does not answer never ends: the operator
-// waits for it, unless a person gave its member up.
+// After a loss of quorum, the old members end before the new etcd cluster starts. A Pod on a node that does not answer
+// never ends: the operator waits for it, unless a person gave its member up.
 import { expect, test } from '@jest/globals';
 import { restoreInPlaceRule } from '../../../../../src/controllers/cluster/rules/objects/restore-in-place.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';

@@ -1,4 +1,5 @@
-// An EtcdOperation asks for a restart: all members with an older Pod restart, by the same rules as for a change of the spec.
+// An EtcdOperation asks for a restart: all members with an older Pod restart, by the same rules as for a change of the
+// spec.
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import {
   member,

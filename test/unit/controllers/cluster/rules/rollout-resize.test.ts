@@ -1,4 +1,5 @@
-// When a member gets other resources in its running Pod. A lower memory limit can kill etcd, so it waits like a restart.
+// When a member gets other resources in its running Pod. A lower memory limit can kill etcd, so it waits like a
+// restart.
 import { podHashesOf } from '../../../../../src/controllers/cluster/desired/pod.ts';
 import type { ResourceFacts } from '../../../../../src/controllers/cluster/observed/resources.ts';
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';

@@ -1,4 +1,5 @@
-// The operator asks a kubelet that does not react less and less often. So a node that is down for a day costs one write a minute.
+// The operator asks a kubelet that does not react less and less often. So a node that is down for a day costs one write
+// a minute.
 import { expect, test } from '@jest/globals';
 import { notifyKubelets } from '../../../../../src/controllers/cluster/rules/startup/latches.ts';
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';

@@ -1,4 +1,5 @@
-// The snapshot before a change of the version: when the operator takes it, what it waits for, and how a person continues without.
+// The snapshot before a change of the version: when the operator takes it, what it waits for, and how a person
+// continues without.
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import type { VersionSnapshot } from '../../../../../src/controllers/cluster/observed/snapshots.ts';
 import type { Destination } from '../../../../../src/crd/schema/destination.ts';

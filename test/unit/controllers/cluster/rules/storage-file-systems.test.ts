@@ -1,4 +1,5 @@
-// The file system grows after the volume. The kubelet grows it for the Pod that runs, or, with some drivers, for a new Pod.
+// The file system grows after the volume. The kubelet grows it for the Pod that runs, or, with some drivers, for a new
+// Pod.
 import { expect, test } from '@jest/globals';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { storageRule } from '../../../../../src/controllers/cluster/rules/change/storage.ts';

@@ -1,4 +1,5 @@
-// Volumes grow one at a time while all members are healthy. Volumes that cannot grow are reported, or their members replaced.
+// Volumes grow one at a time while all members are healthy. Volumes that cannot grow are reported, or their members
+// replaced.
 import { storageRule } from '../../../../../src/controllers/cluster/rules/change/storage.ts';
 import { voterOnDeletedClaim, lostVoter, timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import {

@@ -1,4 +1,5 @@
-// An observation that waits for members which end is given up. Without a quorum, each of its calls would wait for its deadline.
+// An observation that waits for members which end is given up. Without a quorum, each of its calls would wait for its
+// deadline.
 import { expect, test } from '@jest/globals';
 import { createNamespaceBudgets } from '../../../../../src/controllers/runtime/budgets.ts';
 import { onPodTermination } from '../../../../../src/controllers/cluster/watch-filters.ts';
