@@ -158,7 +158,7 @@ describe('the restart for a larger quota', () => {
 
   test('does not wait for a volume that cannot grow', () => {
     const o = observed(wantsSize('16Gi'), classesAre({ standard: false }), one);
-    expect(planCluster(o)).toMatchObject({ reason: 'RestartingMember', held: [{ reason: 'VolumesCannotChange' }] });
+    expect(planCluster(o)).toMatchObject({ reason: 'WithdrawingMember', held: [{ reason: 'VolumesCannotChange' }] });
   });
 
   test('does not wait for a request that Kubernetes refuses', () => {
@@ -167,7 +167,7 @@ describe('the restart for a larger quota', () => {
     const refused = { ...o, refused: { plan: 'GrowingVolume' as const, message: 'exceeded quota' } };
     const next = expect.stringContaining('exceeded quota');
     const held = [{ reason: 'GrowingVolume', next, action: expect.any(String) }];
-    expect(planCluster(refused)).toMatchObject({ reason: 'RestartingMember', held });
+    expect(planCluster(refused)).toMatchObject({ reason: 'WithdrawingMember', held });
   });
 
   test('volumes grow while the alarm NOSPACE is on', () => {
@@ -179,7 +179,7 @@ describe('the restart for a larger quota', () => {
   test('members get the larger quota while the alarm NOSPACE is on', () => {
     const full = three(sized('16Gi'), running({ alarms: [{ type: 'NOSPACE' }], activePeers: ['a1', 'b1', 'c1'] }));
     const o = observed(wantsSize('16Gi'), classesAre({ standard: true }), full);
-    expect(planCluster(o)).toMatchObject({ reason: 'RestartingMember', held: [{ reason: 'FreeingSpace' }] });
+    expect(planCluster(o)).toMatchObject({ reason: 'WithdrawingMember', held: [{ reason: 'FreeingSpace' }] });
   });
 
   test('an invalid spec stops growth', () => {
