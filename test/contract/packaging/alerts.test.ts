@@ -29,7 +29,7 @@ const expected: readonly (readonly [readonly string[], readonly string[]])[] = [
     ['EtcdClusterNoWrites', person],
     ['two of three are down', 'all volumes are lost', 'the only member is down'],
   ],
-  [['EtcdClusterNoWrites', person, 'EtcdDatabaseNeedsSpace'], ['NOSPACE']],
+  [['EtcdClusterNoWrites', person, 'EtcdDatabaseNeedsSpace', 'EtcdDatabaseAlmostFull'], ['NOSPACE']],
   [
     ['EtcdClusterUnreachable', person],
     ['all hang', 'no permission to list Pods'],
