@@ -21,6 +21,7 @@ import { acceptedTasks } from '../assess/wanted.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { latchStep } from '../steps/claim.ts';
+import { closeGate } from '../steps/pod.ts';
 import type { Step } from '../steps/step.ts';
 import { transferLeadershipBefore } from './leader-transfer.ts';
 import { actIfAny, wait, type RuleVerdict } from './rule.ts';
@@ -66,11 +67,8 @@ export function planDefragmentation(
  * The step that takes a member out of the client Service before its defragmentation, by closing its readiness gate.
  * None for the only member that serves: its clients can wait, but a Service without endpoints refuses them.
  */
-function withdrawalSteps(o: Observed, m: ObservedMember): readonly Step[] {
-  if (m.pod?.inQuorum !== true || !doesAnotherServe(o, m)) return [];
-  const gate = { inQuorum: false, reason: withdrawalReason, message: 'The member defragments its database.' };
-  return [{ kind: 'SetInQuorum', member: m.name, uid: m.pod.uid, ...gate, at: rfc3339(o.now) }];
-}
+const withdrawalSteps = (o: Observed, m: ObservedMember): readonly Step[] =>
+  doesAnotherServe(o, m) ? closeGate(o, m, withdrawalReason, 'The member defragments its database.') : [];
 
 /**
  * Why the next defragmentation must wait: the previous member is not back in the client Service yet. So only one is

@@ -1,7 +1,6 @@
 // A member leaves the client Service before the operator restarts or removes it. Pure.
 // Danger avoided: a proxy sends a connection to a member that has stopped, and the refused client backs off for
 // seconds.
-import { rfc3339 } from '../../../values/time.ts';
 import { formatMemberNames, healthyVoters, isVoter, voterCount, voters } from '../assess/members.ts';
 import { hasTimerLasted, timerStartedAt, unreadyTimer } from '../assess/timers.ts';
 import { wantedSize } from '../assess/wanted.ts';
@@ -9,6 +8,7 @@ import { doesAnotherServe, isInService, kubeletTimeoutMs, withdrawalExpiryMs } f
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { stoppingReason } from '../observed/pod.ts';
+import { closeGate } from '../steps/pod.ts';
 import type { Step } from '../steps/step.ts';
 import { leavingMembers } from './leaving.ts';
 import { nextToUpdate } from './restart.ts';
@@ -53,14 +53,11 @@ export function withdrawBeforeStop(
   const remaining = healthyVoters(o).filter((m) => !members.includes(m));
   if (!remaining.some(isInService)) return waitForSuccessor(o, remaining);
   const message = `The operator takes ${formatMemberNames(members)} out of the client Service before the ${stop}.`;
-  const steps = members.filter((m) => isToBeWithdrawn(o, m)).flatMap((m) => closeGate(o, m));
+  const steps = members
+    .filter((m) => isToBeWithdrawn(o, m))
+    .flatMap((m) => closeGate(o, m, stoppingReason, 'The operator is about to stop the member.'));
   if (steps.length > 0) return actIfAny('WithdrawingMember', message, [...dryRuns, ...steps]);
   return members.some((m) => mayStillGetClients(o, m)) ? wait('WithdrawingMember', message) : undefined;
-}
-
-function closeGate({ now }: Observed, { name, pod }: ObservedMember): readonly Step[] {
-  const gate = { inQuorum: false, reason: stoppingReason, message: 'The operator is about to stop the member.' };
-  return pod?.inQuorum === true ? [{ kind: 'SetInQuorum', member: name, uid: pod.uid, ...gate, at: rfc3339(now) }] : [];
 }
 
 /** A silent kubelet delays the stop, but does not prevent it. */

@@ -2,6 +2,7 @@
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
 import { KubeError } from '../../../errors.ts';
 import { podKind, type ObjectMeta, type Pod } from '../../../kube/objects.ts';
+import { rfc3339 } from '../../../values/time.ts';
 import { etcdContainerName, imagesAnnotation } from '../desired/container.ts';
 import { ticketName, type Role } from '../desired/names.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -142,6 +143,17 @@ export const deletePod = ({ name, pod }: ObservedMember): PodStep[] =>
  */
 export const evictPod: typeof deletePod = ({ name, pod }) =>
   pod === undefined || pod.deleting ? [] : [{ kind: 'EvictPod', member: name, uid: pod.uid }];
+
+/** The step that closes the readiness gate of the member's Pod. None unless it is open. */
+export const closeGate = (
+  { now }: Observed,
+  { name, pod }: ObservedMember,
+  reason: string,
+  message: string,
+): PodStep[] =>
+  pod?.inQuorum === true
+    ? [{ kind: 'SetInQuorum', member: name, uid: pod.uid, inQuorum: false, reason, message, at: rfc3339(now) }]
+    : [];
 
 /** The step that labels the member's Pod as voter or learner. None if it has that label, or is being deleted. */
 export const setRole = ({ name, pod }: ObservedMember, role: Role): PodStep[] =>
