@@ -41,12 +41,12 @@ const hasAuthority = (certificates: TLSInputs['certificates'], side: keyof Autho
 export const currentTLS = ({ pod, latch }: ObservedMember): MemberTLS =>
   pod === undefined ? notedTLS(latch) : (pod.tls ?? noTLS);
 
-/**
- * How these members use TLS. One that has lost both Pod and PVC is left out: it has no notes, and would look like a
- * member without TLS.
- */
+/** False for a member that has lost both Pod and PVC: it has no notes, and would look like a member without TLS. */
+export const isTLSKnown = ({ pod, claim }: ObservedMember): boolean => (pod ?? claim) !== undefined;
+
+/** How these members use TLS, as far as that is known. */
 const knownTLSOf = (members: readonly ObservedMember[]): readonly MemberTLS[] =>
-  members.filter(({ pod, claim }) => (pod ?? claim) !== undefined).map(currentTLS);
+  members.filter(isTLSKnown).map(currentTLS);
 
 /**
  * The TLS modes of the members, for the status. After the loss of all members: the target, which the restored one gets.
