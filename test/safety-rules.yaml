@@ -1116,3 +1116,5 @@ test/unit/controllers/cluster/rules/stuck-member.test.ts:
   - a stuck member whose PVC is being deleted is not restarted
 test/unit/controllers/cluster/loop/withdrawal.test.ts:
   - a drain stops no second member beside one that is withdrawn for its restart
+  - withdrawals and a drain together leave a member in the Service
+  - a pause leaves no withdrawn member out of the Service

@@ -394,5 +394,6 @@ export function stepViolations(before: SimState, step: Step): string[] {
   const usual = isDetached(before, m.name) ? {} : invariantsByStep[step.kind];
   const all = Object.entries({ ...usual, ...detachedMemberInvariants[step.kind] });
   const found = all.flatMap(([sentence, is]) => (is(c) ? [sentence] : []));
-  return before.paused ? ['acts though it is paused', ...found] : found;
+  const endsWithdrawal = step.kind === 'SetInQuorum' && step.inQuorum && m.stopping;
+  return before.paused && !endsWithdrawal ? ['acts though it is paused', ...found] : found;
 }

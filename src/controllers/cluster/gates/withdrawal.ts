@@ -3,7 +3,7 @@
 // seconds.
 import { formatMemberNames, healthyVoters, isVoter, voterCount, voters } from '../assess/members.ts';
 import { hasTimerLasted, timerStartedAt, unreadyTimer } from '../assess/timers.ts';
-import { wantedSize } from '../assess/wanted.ts';
+import { isPaused, wantedSize, windowClosedNow } from '../assess/wanted.ts';
 import { doesAnotherServe, isInService, kubeletTimeoutMs, withdrawalExpiryMs } from '../assess/withdrawal.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -26,14 +26,17 @@ const isClosedWithin = ({ now }: Observed, { pod }: ObservedMember, ms: number):
 const areAllVotersUp = (o: Observed): boolean =>
   healthyVoters(o).filter(({ pod }) => pod?.deleting === false).length === voters(o).length;
 
+/** Whether the spec allows a rollout to restart a member now. */
+const mayRestartNow = (o: Observed): boolean => !o.cluster.spec.rollout.paused && windowClosedNow(o) === undefined;
+
 const isNextToStop = (o: Observed, m: ObservedMember): boolean =>
   voterCount(o) === wantedSize(o)
-    ? nextToUpdate(o) === m && !o.cluster.spec.rollout.paused && leavingMembers(o).size === 0
+    ? nextToUpdate(o) === m && mayRestartNow(o) && leavingMembers(o).size === 0
     : voterCount(o) > wantedSize(o) && leavingMembers(o).has(m);
 
 /** The one condition for closing a gate and for keeping it closed, so that two rules cannot undo each other. */
 const isToBeWithdrawn = (o: Observed, m: ObservedMember): boolean =>
-  isVoter(m) && areAllVotersUp(o) && doesAnotherServe(o, m) && isNextToStop(o, m);
+  isVoter(m) && !isPaused(o) && areAllVotersUp(o) && doesAnotherServe(o, m) && isNextToStop(o, m);
 
 /** Whether the member's readiness gate stays closed, because it is about to stop. The gate is the only record. */
 export const isWithdrawnToStop = (o: Observed, m: ObservedMember): boolean =>

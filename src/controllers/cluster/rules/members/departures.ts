@@ -1,6 +1,6 @@
 // Removes voters. Those that never come back leave when a replacement is ready. Those that still serve leave when
 // enough others vote. Each removal changes quorum, so all checks are about the cluster after it.
-import { failuresTolerated, mayRemoveVoter } from '../../../../etcd/quorum.ts';
+import { failuresTolerated, mayRemoveVoter, quorumSize } from '../../../../etcd/quorum.ts';
 import { isAlarmRaised } from '../../assess/alarms.ts';
 import { otherUnhealthyVoters } from '../../assess/comparison.ts';
 import { disconnectedWithout, isDisconnected } from '../../assess/connections.ts';
@@ -217,7 +217,8 @@ function removeServingVoter(o: Observed): RuleVerdict | undefined {
   if (first === undefined) return undefined;
   if (voterCount(o) <= wantedSize(o))
     return waitForReplacement(o, first, others, `${first.name} stays a member until the replacement is a voter.`);
-  const surplus = serving.slice(0, voterCount(o) - wantedSize(o));
+  // Until the budget has noticed the withdrawal, a drain can evict any minority. One member must serve even then.
+  const surplus = serving.slice(0, Math.min(voterCount(o) - wantedSize(o), quorumSize(voterCount(o)) - 1));
   return (
     waitIfRemovalUnsafe(o, first) ??
     transferLeadershipBefore(o, first, 'is removed') ??

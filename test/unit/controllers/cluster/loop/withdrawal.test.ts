@@ -33,6 +33,13 @@ async function drain(env: TestEnv): Promise<boolean> {
   );
 }
 
+/** Adds a PodDisruptionBudget of somebody else. */
+async function forbidEvictions(env: TestEnv): Promise<void> {
+  const spec = { minAvailable: 3, selector: { matchLabels: { 'etcdoperator.dev/cluster': at.name } } };
+  await env.others.create(disruptionBudgetKind, { metadata: { ...at, name: 'theirs' }, spec });
+  await env.countBudgets();
+}
+
 async function passes(env: TestEnv, operator: TestOperator, seconds: number): Promise<void> {
   for (let i = 0; i < seconds; i += 1) {
     await operator.pass();
@@ -69,6 +76,8 @@ test.each([
 test.each([
   ['reverted', { etcd: { snapshotCount: null } }],
   ['paused', { rollout: { paused: true } }],
+  ['paused with its cluster', { paused: true }],
+  ['outside of its maintenance window', { maintenance: { windows: [{ schedule: '0 12 * * *', duration: '1h' }] } }],
 ])('the member returns at once if the rollout is %s', async (_, edit) => {
   const env = await changed(3, newPods);
   const before = await uidsOf(env, podKind);
@@ -76,6 +85,29 @@ test.each([
   await editSpec(env, edit);
   await passes(env, new TestOperator(env), 3);
   expect([await podsThat(env, isWithdrawn), await uidsOf(env, podKind)]).toEqual([[], before]);
+});
+
+test('a pause returns the members that are about to be removed, and removes none', async () => {
+  const env = await changed(5, { size: 3 });
+  await untilWithdrawn(env, new TestOperator(env));
+  await editSpec(env, { paused: true });
+  const operator = new TestOperator(env);
+  await passes(env, operator, 20);
+  expect([(await env.cluster()).status?.plan?.reason, await podsThat(env, isWithdrawn)]).toEqual(['Paused', []]);
+  expect(operator.writes.filter((write) => !write.includes('EtcdCluster'))).toEqual([
+    'apply Pod/status',
+    'apply Pod/status',
+  ]);
+});
+
+test.each([
+  [3, 1],
+  [5, 1],
+  [7, 3],
+])('from %i to %i members, more stay in the Service than the budget lets a drain evict', async (size, fewer) => {
+  const env = await changed(size, { size: fewer });
+  await untilWithdrawn(env, new TestOperator(env));
+  expect(await podsThat(env, (pod) => !isWithdrawn(pod))).toHaveLength((size + 1) / 2);
 });
 
 test.each([newPods, newImage])('after a drain has come first, the member returns and runs on: %j', async (change) => {
@@ -107,12 +139,12 @@ test('the member returns after a minute if anything else holds its restart back'
   const env = await changed(3, newPods);
   const operator = new TestOperator(env);
   await untilWithdrawn(env, operator);
-  await editSpec(env, { maintenance: { windows: [{ schedule: '0 12 * * *', duration: '1h' }] } });
-  await passes(env, operator, 62);
-  expect([(await env.cluster()).status?.plan?.reason, await podsThat(env, isWithdrawn)]).toEqual([
-    'WaitingForWindow',
-    [],
-  ]);
+  const before = await uidsOf(env, podKind);
+  await forbidEvictions(env);
+  await passes(env, operator, 50);
+  expect(await podsThat(env, isWithdrawn)).toHaveLength(1);
+  await passes(env, operator, 12);
+  expect([await podsThat(env, isWithdrawn), await uidsOf(env, podKind)]).toEqual([[], before]);
 });
 
 test('a silent kubelet only delays the restart', async () => {
@@ -126,9 +158,7 @@ test('a silent kubelet only delays the restart', async () => {
 
 test('no member leaves the Service while its eviction would be refused', async () => {
   const env = await changed(3, newPods);
-  const spec = { minAvailable: 3, selector: { matchLabels: { 'etcdoperator.dev/cluster': at.name } } };
-  await env.others.create(disruptionBudgetKind, { metadata: { ...at, name: 'theirs' }, spec });
-  await env.countBudgets();
+  await forbidEvictions(env);
   await passes(env, new TestOperator(env), 5);
   expect([(await env.cluster()).status?.plan?.reason, await podsThat(env, isWithdrawn)]).toEqual([
     'WithdrawingMember',

@@ -1,8 +1,21 @@
 // A paused cluster: the operator changes nothing, and says how the user continues.
+import { expect, test } from '@jest/globals';
 import type { ObjectMeta } from '../../../../../src/kube/objects.ts';
-import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
+import { planCluster, rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import { pauseRule } from '../../../../../src/controllers/cluster/rules/objects/pause.ts';
-import { observed, withoutQuorum, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
+import { withdrawn } from '../../../../support/builders/full-databases.ts';
+import { connectedTo } from '../../../../support/builders/leaving-members.ts';
+import {
+  member,
+  members,
+  noPod,
+  observed,
+  pod,
+  voter,
+  withoutQuorum,
+  withSpec,
+  type Modifier,
+} from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const all = rulesBlockedBy('everything');
@@ -10,6 +23,18 @@ const all = rulesBlockedBy('everything');
 const withMetadata =
   (metadata: ObjectMeta): Modifier =>
   (o) => ({ ...o, cluster: { ...o.cluster, metadata: { ...o.cluster.metadata, ...metadata } } });
+
+const pausedDuringWithdrawal = observed(
+  withSpec({ paused: true }),
+  members(member('a', voter()), member('b', voter()), member('c', voter(), connectedTo('a', 'b'), withdrawn(61_000))),
+);
+
+test('no repair overtakes the return of a withdrawn member if Kubernetes refuses it', () => {
+  const refused = { plan: 'UpdatingPods', message: 'Forbidden' } as const;
+  const { members: missing } = observed(members(member('d', voter(), noPod())));
+  const o = { ...pausedDuringWithdrawal, members: [...pausedDuringWithdrawal.members, ...missing], refused };
+  expect(planCluster(o)).toMatchObject({ kind: 'act', reason: 'UpdatingPods' });
+});
 
 testRuleTable(pauseRule, {
   'a cluster that is not paused': {
@@ -26,6 +51,22 @@ testRuleTable(pauseRule, {
     expected: { kind: 'wait', reason: 'Paused', holds: all },
     commands: [],
     printed: true,
+  },
+  'a member that was withdrawn for its defragmentation returns to the Service': {
+    given: pausedDuringWithdrawal,
+    expected: { kind: 'act', reason: 'UpdatingPods', steps: ['SetInQuorum shop-ccccc'] },
+  },
+  'a gate that is closed for another reason stays closed': {
+    given: observed(
+      withSpec({ paused: true }),
+      members(
+        member('a', voter()),
+        member('b', voter()),
+        member('c', voter(), connectedTo('a', 'b'), pod({ inQuorum: false })),
+      ),
+    ),
+    expected: { kind: 'wait', reason: 'Paused', holds: all },
+    commands: [],
   },
   'an annotation that says no': {
     given: observed(withMetadata({ annotations: { 'etcdoperator.dev/paused': 'false' } })),

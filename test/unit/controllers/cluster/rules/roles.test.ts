@@ -5,12 +5,14 @@ import {
   latched,
   member,
   members,
+  now,
   observed,
   pod,
   running,
   ticket,
   unreachable,
   voter,
+  withSpec,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
 import { connectedTo, probing, timerRunningFor } from '../../../../support/builders/leaving-members.ts';
@@ -51,6 +53,12 @@ testRuleTable(rolesRule, {
     given: observed(members(serving('a', 'b', 'c'), back('b', connectedTo('a')), serving('c', 'a', 'b'))),
     expected: notConnected,
     printed: true,
+  },
+  'a voter that is withdrawn for its removal waits for no connections': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(serving('a', 'b', 'c'), serving('b', 'a', 'c'), back('c', pod({ stoppingSince: now - 1_000 }))),
+    ),
   },
   'a voter that reports its connections is ready, though others do not report it yet': {
     given: observed(members(serving('a', 'c'), back('b', connectedTo('a', 'c')), serving('c', 'a'))),
