@@ -143,7 +143,7 @@ export function keptClusterHelp(namespace: string, kubeconfig: string, kubectl: 
   const ofOthers = `kubectl delete namespace ${namespace}
   kubectl delete -k manifests    # the operator, and with its kinds every EtcdCluster that is left`;
   return `
-It goes on running. To look around:
+The cluster keeps running. To look around:
   export KUBECONFIG=${kubeconfig}${kubectl === undefined ? '' : `\n  alias kubectl=${kubectl}`}
 
   kubectl -n ${namespace} get etcdclusters.etcdoperator.dev -w                   # one line for each change

@@ -19,7 +19,7 @@ const allSteps = [upgradeStep, downgradeStep, corruptionStep, scheduleStep, rest
 export async function runTour(scenarioRun: ScenarioRun, screen: Screen, quick: boolean): Promise<void> {
   const run = { ...scenarioRun, screen };
   await createSampleCluster(run);
-  screen.chapter('Four clients write 200 times a second through the Service, and record every answer');
+  screen.chapter('Four clients write up to 200 times a second through the Service, and record every answer');
   const writer = await startWriter(run, clusterName, { rate: 200 });
   screen.done('They write until the end. A write fails with an error, or after 2 s without an answer.');
   try {
