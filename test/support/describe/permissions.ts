@@ -36,6 +36,9 @@ export const permissionSituations: readonly Situation[] = [
     async happens(s) {
       s.env.kube.forbid('delete', 'Pod');
       await s.env.resize(1);
+      // The first cleanup is refused before the second member has left.
+      await s.until('CleaningUpMember');
+      await s.ticks(4);
     },
     until: 'CleaningUpMember',
   },

@@ -26,7 +26,7 @@ test('the texts of the table are short sentences', () => {
 });
 
 test('docs/rules.md links the reasons of a rule', () => {
-  expect(rulesPage()).toMatch(/^\| \[`pause`\].*\(reasons\.md#paused\) \|$/m);
+  expect(rulesPage()).toMatch(/^\| \[`pause`\].*\(reasons\.md#paused\), .*\(reasons\.md#updatingpods\) \|$/m);
 });
 
 test('docs/rules.md links the tests that import a rule', () => {
