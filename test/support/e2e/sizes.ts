@@ -31,14 +31,18 @@ export async function runResizeSequence(
   expectNoOutage(await writer.verify(others.at(-1) ?? first));
 }
 
-/** Changes the size, and fails if the kubelet restarts one of the earlier members, such as a removed one. */
+/**
+ * Changes the size, and fails if the kubelet restarts one of the earlier members, such as a removed one whose Pod
+ * stays. Terminating Pods do not count: on a slow API server, the kubelet can be faster than the deletion.
+ */
 async function resizeWithoutRestarts(run: ScenarioRun, name: string, spec: ClusterSpecInput): Promise<void> {
   const before = new Map((await memberPods(run, name)).map((pod) => [pod.metadata.uid, restartsOf(pod)]));
   const startedAt = performance.now();
   await applyCluster(run, name, spec);
   await expectThroughout('members without a restart', waitUntilSettled(run, name), async () => {
     const restarted = (await memberPods(run, name)).find(
-      (pod) => restartsOf(pod) > (before.get(pod.metadata.uid) ?? Infinity),
+      (pod) =>
+        pod.metadata.deletionTimestamp === undefined && restartsOf(pod) > (before.get(pod.metadata.uid) ?? Infinity),
     );
     return restarted === undefined ? { is: true } : { seen: `${restarted.metadata.name} has restarted` };
   });
