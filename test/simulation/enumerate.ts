@@ -59,6 +59,12 @@ export function* mixedFaultStates(
   }
 }
 
+/** Five voters shrink to three. Two are chosen for removal, and quorum needs them, because two others hang. */
+export function interruptedScaleDownStates(): Generator<SimState> {
+  const conditions = ['its removal is noted', 'hangs'].flatMap((name) => voterConditions[name] ?? []);
+  return statesPerLeader(3, 5, [...conditions, ...conditions], [], {});
+}
+
 /** Clusters with at most `most` faults, in which each new member waits for etcd's publish timeout. */
 export function* publishTimeoutStates(count: number, sizes: readonly number[], most: number): Generator<SimState> {
   for (const w of runningStates(count, sizes, most)) yield { ...w, missesAnnouncements: true };

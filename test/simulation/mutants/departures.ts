@@ -68,7 +68,7 @@ export const departureMutants: readonly Mutant[] = [
   {
     breaks: 'quorum survives a removal',
     by: actInsteadOfWaiting('departures', 'WaitingForVoters', removeHealthy),
-    in: 'one',
+    in: 'shrinking',
     found: 'removes a voter so that quorum does not survive the failure of one more',
   },
   {

@@ -4,6 +4,7 @@ import {
   bootstrapStates,
   coldStartStates,
   divergedDataStates,
+  interruptedScaleDownStates,
   noSpaceStates,
   mixedFaultStates,
   oldEtcd,
@@ -62,7 +63,9 @@ export const scenarios = {
   *many(): Generator<SimState> {
     for (const voters of [2, 3, 4]) yield* mixedFaultStates(voters, [3]);
   },
-  /** The same of three, where leadership cannot be moved, and claims are to be kept. */
+  /** Voters fail during a scale-down. */
+  shrinking: interruptedScaleDownStates,
+  /** Three voters with any faults, where leadership cannot be moved, and claims are to be kept. */
   *stubborn(): Generator<SimState> {
     yield* mixedFaultStates(3, [3], { sticky: true, retention: 'Retain' });
   },
