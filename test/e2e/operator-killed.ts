@@ -41,6 +41,7 @@ export const operatorKilledOften: Scenario = {
   name: 'operator-killed-often',
   level: 'full',
   group: 'operator',
+  weight: 3,
   run: async (run) => {
     const work = Promise.all([
       born(run, 'born-1').then(() => born(run, 'born-2')),
