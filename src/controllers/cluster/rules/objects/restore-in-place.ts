@@ -47,13 +47,14 @@ import { explainStuckPods } from '../../gates/terminating.ts';
 import { isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { stoppingReason } from '../../observed/pod.ts';
 import { parseReachedNote, restoreResultOf } from '../../observed/restore/reached.ts';
 import { deleteClaim, latchStep } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { unusedMemberNames, createDetachedClaimStep, deleteMemberSteps } from '../../steps/member.ts';
 import { deleteService } from '../../steps/objects.ts';
 import { deleteRestorePod } from '../../steps/other-pods.ts';
-import { deletePod } from '../../steps/pod.ts';
+import { closeGate, deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { deleteTicket } from '../../steps/ticket.ts';
 
@@ -317,8 +318,15 @@ function stopMemberSteps(o: Observed, m: ObservedMember): Step[] {
   // removed earlier can be of any age.
   const empty = dataLossReason(o, m) === undefined && !isFormerMember(o, m) ? {} : { lastEntry: noLogEntry };
   const noted = isNoted ? [] : latchStep(m, { removed: 'Superseded', ...empty });
-  return [...noted, ...deletePod(m), ...deleteTicket(m), ...deleteService(m)];
+  return [...noted, ...leaveClientService(o, m), ...deletePod(m), ...deleteTicket(m), ...deleteService(m)];
 }
+
+/**
+ * Closes the readiness gate before the Pod is deleted. Without a ready Pod, kube-proxy uses terminating ones, even
+ * shortly after their network is gone. A dial would then hang for a minute, long after the new cluster serves.
+ */
+const leaveClientService = (o: Observed, m: ObservedMember): Step[] =>
+  m.pod?.deleting === false ? closeGate(o, m, stoppingReason, 'The operator replaces the data of the cluster.') : [];
 
 /** Whether this is a replacement that was prepared, and that etcd never knew. No member ever ran on its PVC. */
 const isUnusedReplacement = (m: ObservedMember): boolean =>

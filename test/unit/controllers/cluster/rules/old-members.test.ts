@@ -28,9 +28,9 @@ const setAside = latched({ removed: 'Superseded' });
 const left = member('a', voter(), noPod(), setAside, ticket('none'), noService());
 const silent = member('b', voter(), unreachable(), pod({ deleting: true }), setAside, ticket('none'), noService());
 
-const ending = (givenUp: readonly string[]): Observed =>
+const ending = (givenUp: readonly string[], second = silent): Observed =>
   observed(
-    bootstrapping(left, silent),
+    bootstrapping(left, second),
     nodeIs('b', { ready: false }),
     withStatus({
       bootstrap: { ...bootstrapStatus, size: 1, members: [nameOf('v')], survivors: [nameOf('a')] },
@@ -58,4 +58,11 @@ test('a person has given the member up: the Pod belongs to the cluster no longer
     `ReleasePod ${nameOf('b')}`,
     `ReleaseClaim ${nameOf('b')}`,
   ]);
+});
+
+test('a member leaves the client Service before its Pod is deleted', () => {
+  const serving = member('b', voter(), setAside, ticket('none'), noService());
+  expect(restoreInPlaceRule.decide(ending([], serving))).toMatchObject({
+    steps: [{ kind: 'SetInQuorum', inQuorum: false }, { kind: 'DeletePod' }],
+  });
 });
