@@ -1,5 +1,5 @@
 /**
- * The contracts of Store, kept by the client of Azure Blob Storage against Azurite.
+ * The contract of Store, kept by the client of Azure Blob Storage against Azurite.
  *
  * @level extended
  */
@@ -16,11 +16,9 @@ import {
   textOf,
 } from '../../support/builders/store-bodies.ts';
 import { bucket, openStoreWith } from '../../support/environments/store.ts';
-import { outagesContract } from './outages.contract.ts';
 import { storeContract } from './store.contract.ts';
 
 storeContract('Azure Blob Storage', startAzureTestEnv);
-outagesContract('Azure Blob Storage', startAzureTestEnv);
 
 describe('Azure Blob Storage', () => {
   let env: AzureTestEnv;

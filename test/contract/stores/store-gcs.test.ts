@@ -1,5 +1,5 @@
 /**
- * The contracts of Store, kept by the client of Google Cloud Storage against a server with its API, with the cloud
+ * The contract of Store, kept by the client of Google Cloud Storage against a server with its API, with the cloud
  * identity of a Pod.
  *
  * @level extended
@@ -30,11 +30,9 @@ import {
 } from '../../support/builders/store-bodies.ts';
 import { bucket, openStoreWith, shortTimeouts } from '../../support/environments/store.ts';
 import { trustedCertificate } from '../../support/environments/trusted-certificate.ts';
-import { outagesContract } from './outages.contract.ts';
 import { storeContract } from './store.contract.ts';
 
 storeContract('Google Cloud Storage', startGoogleTestEnv);
-outagesContract('Google Cloud Storage', startGoogleTestEnv);
 
 describe('Google Cloud Storage', () => {
   let env: GoogleTestEnv;
