@@ -81,31 +81,35 @@ async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: r
   return { steps: buildSteps(options, choice, others), skipped: [...choice.skipped, ...skippedVersions] };
 }
 
-/**
- * The steps of `npm test` for the selected tests, in order: checks, mutants, contract tests, end-to-end tests, other
- * Kubernetes versions.
- */
+/** The steps of `npm test` for the selected tests, in order: checks, mutants, contract tests, end-to-end tests. */
 function buildSteps(options: TestOptions, choice: TestSelection, others: readonly string[]): Steps {
   const mutants: Step = { name: 'mutants', run: () => runMutants({}, printLine) };
   const isChosen = ({ name }: Step) => choice.steps.includes(name);
   const checks = [...checkSteps(false), mutants].map((group) => [group].flat().filter(isChosen));
   const named = jestSteps('files', unitTestsWith(options.only ?? []), (file) => file);
-  // Side by side, because tests of etcd mostly wait, and API servers mostly work.
-  const without = choice.files.filter((file) => !choice.ofKubernetes.includes(file));
-  const idIn = (stage: string) => (name: string) => testID(stage, name);
-  const contracts = [
-    ...jestSteps('contract', without, idIn('contract')),
-    ...jestSteps(`on ${minorOf(chosenKubernetes())}`, choice.ofKubernetes, idIn('contract')),
-  ];
   // Nothing runs beside the scenarios: they check deadlines, and two local clusters keep two cores busy.
   const tests = choice.scenarios.map(({ name }) => testID('e2e', name));
   const e2e = tests.length === 0 ? [] : [{ name: 'e2e', tests, run: () => runE2e(options, choice, printLine) }];
-  const repeats = choice.repeats
+  return [...checks, named, contractSteps(choice, others), e2e];
+}
+
+/**
+ * The contract tests: one version of Kubernetes after another, beside the files that need none. Those mostly wait for
+ * etcd, and API servers mostly work.
+ */
+function contractSteps({ files, ofKubernetes, repeats }: TestSelection, others: readonly string[]): Step[] {
+  const without = files.filter((file) => !ofKubernetes.includes(file));
+  const idIn = (stage: string) => (name: string) => testID(stage, name);
+  const onChosen = jestSteps(`on ${minorOf(chosenKubernetes())}`, ofKubernetes, idIn('contract'));
+  const onOthers = repeats
     .filter(({ version }) => others.includes(version))
-    .map(({ version, files }) =>
+    .flatMap(({ version, files }) =>
       jestSteps(`on ${minorOf(version)}`, files, idIn(minorOf(version)), { ETCD_OPERATOR_KUBERNETES: version }),
     );
-  return [...checks, named, contracts, e2e, ...repeats];
+  return [
+    ...jestSteps('contract', without, idIn('contract')),
+    ...[...onChosen, ...onOthers].map((step) => ({ ...step, concurrencyGroup: 'kubernetes' })),
+  ];
 }
 
 /** The step that runs these files. None without files: Jest would then run all tests. */

@@ -8,6 +8,8 @@ export interface Step {
   readonly run: () => Promise<StepResult>;
   /** The values of `--only` that repeat the whole step. Default: its ID. */
   readonly tests?: readonly string[];
+  /** Steps with the same value never run at the same time. */
+  readonly concurrencyGroup?: string;
 }
 
 /** The result of a check or test step: the numbers passed and failed, and details of the failures. */
@@ -27,7 +29,7 @@ export type Steps = readonly (Step | readonly Step[])[];
  */
 export async function runSteps(steps: Steps, log: (line: string) => void): Promise<TestCount & { rerun: string[] }> {
   const results: ReportedResult[] = [];
-  for (const group of steps) results.push(...(await Promise.all([group].flat().map((step) => runStep(step, log)))));
+  for (const group of steps) results.push(...(await runConcurrently([group].flat(), log)));
   // What matters has scrolled away by now.
   log(['', ...results.map(({ summary }) => summary)].join('\n'));
   return { ...sum(results), rerun: results.flatMap(({ rerun = [] }) => rerun) };
@@ -36,6 +38,17 @@ export async function runSteps(steps: Steps, log: (line: string) => void): Promi
 /** The result of a check or test step, with the summary that was printed for it. */
 interface ReportedResult extends StepResult {
   readonly summary: string;
+}
+
+/** Runs steps side by side, and those of one concurrency group in their order. */
+async function runConcurrently(steps: readonly Step[], log: (line: string) => void): Promise<ReportedResult[]> {
+  const runInOrder = async (group: readonly Step[]) => {
+    const results: ReportedResult[] = [];
+    for (const step of group) results.push(await runStep(step, log));
+    return results;
+  };
+  const groups = [...Map.groupBy(steps, (step) => step.concurrencyGroup ?? step).values()];
+  return (await Promise.all(groups.map(runInOrder))).flat();
 }
 
 /** Runs one check or test step, and prints its result and duration. An exception counts as one failure. */

@@ -43,6 +43,28 @@ test('those in a list of their own run side by side, and those after them once a
   expect(lines.at(-1)?.match(/waits|does not|last/g)).toEqual(['waits', 'does not', 'last']);
 });
 
+test('steps of one concurrency group run one after another, beside the others', async () => {
+  const { promise, resolve } = Promise.withResolvers<undefined>();
+  const events: string[] = [];
+  const step = (name: string, concurrencyGroup: string, work: () => unknown) => ({
+    name,
+    concurrencyGroup,
+    async run() {
+      events.push(`${name} starts`);
+      await work();
+      events.push(`${name} ends`);
+      return { passed: 1, failed: 0, details: '' };
+    },
+  });
+  const steps = [
+    step('long', 'a', () => promise),
+    step('first', 'b', () => undefined),
+    step('second', 'b', () => resolve(undefined)),
+  ];
+  expect((await runSteps([steps], () => undefined)).passed).toBe(3);
+  expect(events.slice(0, 4)).toEqual(['long starts', 'first starts', 'first ends', 'second starts']);
+});
+
 test.each([
   [0, [], []],
   [1, ['b'], ['b']],
