@@ -32,7 +32,7 @@ export function cpuCgroupOf(pid: number): string {
 }
 
 /** The text of a file in /proc/PID. Empty if the process has ended. */
-function readProcessFile(pid: number | string, file: string): string {
+export function readProcessFile(pid: number | string, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, 'utf8');
   } catch {

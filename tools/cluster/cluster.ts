@@ -8,12 +8,13 @@ import { containerIds, processesOf, sendSignals } from './chaos.ts';
 import { readComponents, type ComponentRecord } from './components.ts';
 import { runInside, type InsideProcess, type RunOptions } from './enter.ts';
 import { exec } from './exec.ts';
-import { insideKubeconfig, nodeNamed, nodes, runFolder } from './layout.ts';
+import { insideKubeconfig, nodeNamed, nodes, runFolder, volumeFaultSocket } from './layout.ts';
 import { checkName, defaultName, notRunningMessage } from './names.ts';
 import { linkCommand } from './network.ts';
 import { cgroupOf, importCommand } from './node.ts';
 import type { RunConfig } from './run-config.ts';
 import { endRun, runFolderOf, isAlive, readRunRecord } from './runs.ts';
+import { requestVolumeFault, type VolumeFaultRequest } from './sized/fault-socket.ts';
 import { startRun, type StartOptions } from './start.ts';
 
 /**
@@ -48,6 +49,10 @@ export interface Cluster {
   switchOffNode(node: string): Promise<void>;
   /** Boots the node again. Its kubelet then registers a deleted Node, and resets the zone label. */
   switchOnNode(node: string): Promise<void>;
+  /** Where this process finds a path of the run's mount namespace, such as that of a volume with a size. */
+  resolvePath(inside: string): string;
+  /** Injects a fault into a PersistentVolume of the class `sized`. Throws for any other. */
+  disruptVolume(request: VolumeFaultRequest): Promise<void>;
   /** A signal for a program of the run, for example `kubelet-node2`; one that dies is started again after a second. */
   signal(component: string, signal: NodeJS.Signals): Promise<void>;
   /** A signal for the processes of a Pod's containers, past every handler Kubernetes has. Throws when none runs. */
@@ -110,6 +115,7 @@ function clusterAt(folder: string, init: number | undefined): Cluster {
     if (pids.length === 0) throw new Error(`no process of the Pod ${namespace}/${pod} runs`);
     return (signal) => sendSignals(pids, signal);
   };
+  const resolvePath = (inside: string) => (init === undefined ? inside : `/proc/${init}/root${inside}`);
   return {
     name,
     folder,
@@ -126,6 +132,8 @@ function clusterAt(folder: string, init: number | undefined): Cluster {
       );
     },
     ...nodeFaults(name, folder, run),
+    resolvePath,
+    disruptVolume: (request) => requestVolumeFault(resolvePath(volumeFaultSocket), request),
     signalPod: async (pod, signal) => (await aimAtPod(pod))(signal),
     preparePodSignal: aimAtPod,
     stop: () => {

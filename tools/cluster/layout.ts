@@ -39,6 +39,9 @@ export const insideKubeconfig = `${runFolder}/inside.kubeconfig`;
 /** The path of the admin kubeconfig for processes on the host, which reach the API server through the TCP relay. */
 export const hostKubeconfig = `${runFolder}/kubeconfig`;
 
+/** The socket on which the keeper takes faults for volumes with a size. */
+export const volumeFaultSocket = '/run/volume-faults.sock';
+
 /** The path of the kubeconfig of a local cluster's component or node. */
 export function kubeconfigOf(user: string): string {
   return `${pkiFolder}/${user}.kubeconfig`;

@@ -1,8 +1,8 @@
 // @ts-check
 // Inspects the machine, refuses what it can't fix (before anything is installed or built) and installs missing Debian
 // packages. needs.mjs decides what is needed, and has the messages.
-import { execFileSync } from 'node:child_process';
-import { existsSync, statfsSync, statSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, statfsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { cacheFolder, checkout } from '../build/catalog.mjs';
@@ -44,7 +44,14 @@ export function machineCapabilities() {
     go: isUsableGo(goVersion),
     nodes: apt || missingPackages.length === 0,
     ipv6: existsSync('/proc/sys/net/ipv6'),
+    loop: existsSync('/dev/loop-control') && hasXfs(),
   };
+}
+
+/** Whether the kernel has XFS, or a module for it, which the first mount loads. */
+function hasXfs() {
+  const isLoaded = /\bxfs\b/.test(readFileSync('/proc/filesystems', 'utf8'));
+  return isLoaded || spawnSync('modprobe', ['--dry-run', 'xfs']).status === 0;
 }
 
 /** Adds folders to the PATH: sudo drops /usr/local/go/bin, and sbin is missing for many users. */

@@ -90,6 +90,7 @@ export const debianPackages = [
     why: 'keeps each run in its own namespaces',
   },
   { name: 'mount', programs: ['mount', 'umount'], why: 'mounts the folders of a run' },
+  { name: 'xfsprogs', programs: ['mkfs.xfs', 'xfs_growfs', 'xfs_io'], why: 'makes the volumes that have a size' },
   { name: 'openssl', programs: ['openssl'], why: "signs the cluster's certificates" },
   { name: 'busybox-static', programs: ['busybox'], why: 'holds the namespaces of each Pod' },
   {

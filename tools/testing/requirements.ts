@@ -2,7 +2,7 @@
 import type { BuildName } from '../build/catalog.mjs';
 
 /** What a test may require of the machine. `nodes` means that it can run a local cluster. */
-export const requirements = ['nodes', 'root', 'go', 'apt', 'micromamba', 'ipv6'] as const;
+export const requirements = ['nodes', 'root', 'go', 'apt', 'micromamba', 'ipv6', 'loop'] as const;
 /** Something that a test requires of the machine, such as root or Go. */
 export type Requirement = (typeof requirements)[number];
 
@@ -27,6 +27,7 @@ const requirementDescriptions: Readonly<Record<Requirement, string>> = {
   apt: 'apt-get',
   micromamba: 'micromamba, on x86-64',
   ipv6: 'a kernel with IPv6',
+  loop: 'a kernel with loop devices and XFS',
 };
 
 /** Why this machine must skip a contract test or a scenario. Undefined if it can run. */

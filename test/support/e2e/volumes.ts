@@ -33,15 +33,22 @@ export async function loseVolume(run: ScenarioRun, pod: MemberPod): Promise<void
   run.logProgress(`deleted the volume and the Pod of ${name}`);
 }
 
-/** The path on the host of the folder that backs a member's PVC. */
-export async function volumeFolderOf(
-  { api, namespace, local }: ScenarioRun,
-  { metadata, spec }: MemberPod,
-): Promise<string> {
+/** The path at which a scenario finds the files on a member's PVC. */
+export async function volumeFolderOf(run: ScenarioRun, pod: MemberPod): Promise<string> {
+  const { local } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
-  const claim = await api.get(claimKind, { namespace, name: metadata.name });
-  const volume = await api.get(volumes, { name: claim.spec?.volumeName ?? '' });
-  const path = volume.spec?.hostPath?.path ?? volume.spec?.local?.path;
-  assertInvariant(path !== undefined, `the volume of ${metadata.name} is no folder of a node`);
-  return join(local.folder, spec?.nodeName ?? '', 'volumes', basename(path));
+  const { spec } = await run.api.get(volumes, { name: await volumeNameOf(run, pod) });
+  if (spec?.local !== undefined) return local.resolvePath(spec.local.path);
+  assertInvariant(spec?.hostPath !== undefined, `the volume of ${pod.metadata.name} is no folder of a node`);
+  return join(local.folder, pod.spec?.nodeName ?? '', 'volumes', basename(spec.hostPath.path));
+}
+
+/** The name of the PersistentVolume of a member. Throws if its PVC is not bound. */
+export async function volumeNameOf(
+  { api, namespace }: ScenarioRun,
+  { metadata: { name } }: MemberPod,
+): Promise<string> {
+  const { spec } = await api.get(claimKind, { namespace, name });
+  if (spec?.volumeName === undefined) throw new Error(`the PVC ${name} is not bound`);
+  return spec.volumeName;
 }

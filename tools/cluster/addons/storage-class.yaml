@@ -18,3 +18,13 @@ parameters: { topologyKey: topology.kubernetes.io/zone }
 volumeBindingMode: WaitForFirstConsumer
 reclaimPolicy: Delete
 allowVolumeExpansion: true
+---
+# As zonal, but a file system that belongs to root, fills up and grows. It needs loop devices.
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata: { name: sized }
+provisioner: etcdoperator.dev/folders
+parameters: { topologyKey: topology.kubernetes.io/zone, fsType: xfs }
+volumeBindingMode: WaitForFirstConsumer
+reclaimPolicy: Delete
+allowVolumeExpansion: true

@@ -216,7 +216,17 @@ describe('a contract test', () => {
 });
 
 describe('a machine that lacks something', () => {
-  const all = { linux: true, root: true, go: true, apt: true, nodes: true, micromamba: true, ipv6: true, compiled: [] };
+  const all = {
+    linux: true,
+    root: true,
+    go: true,
+    apt: true,
+    nodes: true,
+    micromamba: true,
+    ipv6: true,
+    loop: true,
+    compiled: [],
+  };
   const tests: readonly ContractTest[] = [
     { file: 'plain', level: 'core', builds: [] },
     { file: 'compiled', level: 'core', builds: ['helm'] },
