@@ -58,6 +58,7 @@ import { pluginOperations } from './plugin-operations.ts';
 import { plugin, releasedPlugin } from './plugin.ts';
 import { policies } from './policies.ts';
 import { agentsUnderPolicies } from './policies-agents.ts';
+import { powerCut } from './power-cut.ts';
 import { quickstart, releaseFiles } from './quickstart.ts';
 import { quorumLost, quorumLostAmidUpgrade, quorumLostWithUsers } from './quorum-lost.ts';
 import { rebalanceAfterDrain, rebalanceAfterZoneOutage, zoneWarning } from './rebalance.ts';
@@ -237,6 +238,7 @@ export const scenarios: readonly Scenario[] = [
   drained,
   nodeLost,
   historyNodes,
+  powerCut,
   wipedDisk,
   wrongData,
   ipv6,

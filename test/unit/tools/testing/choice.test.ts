@@ -174,6 +174,7 @@ describe('npm test', () => {
       'drain-amid-growth',
       'drain',
       'node-lost',
+      'power-cut',
       'wiped-disk',
       'wrong-data',
       'history-lost',
