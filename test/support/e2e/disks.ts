@@ -1,9 +1,9 @@
 // Faults of volumes of the class `sized`: full, failing, read-only, not growing, and without power. A scenario that uses
 // them has `needs: ['loop']` and `onlyLocal`. Each refuses a volume of another class.
-import { rm, statfs } from 'node:fs/promises';
+import { statfs } from 'node:fs/promises';
 import type { Cluster } from '../../../tools/cluster/cluster.ts';
 import { nodes } from '../../../tools/cluster/layout.ts';
-import { ballastIn, fillFileSystem } from '../../../tools/cluster/sized/ballast.ts';
+import { fillFileSystem, removeBallast } from '../../../tools/cluster/sized/ballast.ts';
 import type { MountFault } from '../../../tools/cluster/sized/loop-volume.ts';
 import { failExpansionAnnotation, type ExpansionFailure } from '../../../tools/cluster/sized/resizer.ts';
 import { claimKind } from './kinds.ts';
@@ -33,7 +33,7 @@ export async function fillVolume(run: ScenarioRun, member: MemberPod, leaveBytes
   const folder = await volumeFolderOf(run, member);
   await fillFileSystem(folder, leaveBytes);
   run.logProgress(`filled the volume of ${member.metadata.name}`);
-  return () => rm(ballastIn(folder), { force: true });
+  return () => removeBallast(folder);
 }
 
 /**

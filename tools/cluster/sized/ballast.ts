@@ -1,15 +1,15 @@
 // Fills a volume with a size.
-import { appendFile, stat, statfs } from 'node:fs/promises';
+import { appendFile, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { errorMessage } from '../../../src/errors.ts';
-import { exec } from '../exec.ts';
+import { errorCodeOf, exec } from '../exec.ts';
 
 /** The major number of loop devices, and the `f_type` of XFS. */
 const loopMajor = 7;
 const xfsMagic = 0x58465342;
 
-export const ballastIn = (folder: string): string => join(folder, 'ballast');
+const ballastIn = (folder: string): string => join(folder, 'ballast');
 
 /** Allocates a file until `leaveBytes` or less are free. It writes no data, so the image stays sparse. */
 export async function fillFileSystem(folder: string, leaveBytes = 0): Promise<void> {
@@ -24,6 +24,17 @@ export async function fillFileSystem(folder: string, leaveBytes = 0): Promise<vo
     if (blocks <= 0) return;
     if (!(await extend(ballast, blocks * bsize))) limit = Math.floor(blocks / 2);
   }
+}
+
+/** Syncs the deletion, or a power cut could undo it. Does nothing if the volume is gone. */
+export async function removeBallast(folder: string): Promise<void> {
+  try {
+    await rm(ballastIn(folder));
+  } catch (error) {
+    if (errorCodeOf(error) === 'ENOENT') return;
+    throw error;
+  }
+  await exec('sync', [folder]);
 }
 
 /** False if there is not enough space. */
