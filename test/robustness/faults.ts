@@ -9,7 +9,7 @@ import { infrastructureNode, localClusterOf, nodeNames, partitionNode } from '..
 import { killOperator, operatorNamespace, ownerPod } from '../support/e2e/operator.ts';
 import { loseClaim, loseVolume } from '../support/e2e/volumes.ts';
 import type { Perform } from './actions.ts';
-import { pickOf, type faultNames } from './schedule.ts';
+import { pickOf, type diskFaultNames, type faultNames } from './schedule.ts';
 import { assertHasSnapshot, patchSpec, revertSpec, type Subject } from './subject.ts';
 
 type FindPod = (subject: Subject, pick: number) => Promise<PodProcesses>;
@@ -38,7 +38,7 @@ const kill =
   };
 
 /** `begin` resolves to the function that ends the fault. */
-const temporary =
+export const temporary =
   (begin: (subject: Subject, pick: number) => Promise<() => unknown>): Perform =>
   async (subject, step) => {
     const end = await begin(subject, step.pick);
@@ -82,7 +82,9 @@ function skewVariable(ms: number) {
   return { name: 'NODE_OPTIONS', value: `--import=data:text/javascript;base64,${btoa(source)}` };
 }
 
-export const faults: Readonly<Record<(typeof faultNames)[number], Perform>> = {
+type FaultName = Exclude<(typeof faultNames)[number], (typeof diskFaultNames)[number]>;
+
+export const faults: Readonly<Record<FaultName, Perform>> = {
   'kill-operator': killOperator,
   'freeze-operator': freeze(async (subject) => ({ namespace: operatorNamespace, name: await ownerPod(subject) })),
   'kill-agent': kill(agent),

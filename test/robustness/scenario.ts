@@ -7,6 +7,8 @@ import { ensureBinaries } from '../../tools/build/binaries.ts';
 import { checkout, etcdBuilds } from '../../tools/build/catalog.mjs';
 import { ensureEarlyEtcdImage } from '../../tools/build/images.ts';
 import { exec } from '../../tools/cluster/exec.ts';
+import { hasLoopDevices } from '../../tools/preflight/machine.mjs';
+import { sizedClass } from '../support/e2e/disks.ts';
 import { assertInvariant, DeadlineMissed, InvariantViolation } from '../support/e2e/failures.ts';
 import { localClusterOf } from '../support/e2e/nodes.ts';
 import { installEarlierRelease } from '../support/e2e/operator-upgrades.ts';
@@ -14,11 +16,12 @@ import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { seededRandom } from '../support/sampling.ts';
 import { actions } from './actions.ts';
 import { followAdvice } from './administrator.ts';
+import { diskFaults } from './disk-faults.ts';
 import { faults } from './faults.ts';
 import { expectSettled, restorePoint } from './final-checks.ts';
 import { waitForCutover } from './migration.ts';
 import { Observer } from './observer.ts';
-import { earlyPatch, formatSchedule, type Schedule, type Step, pickOf } from './schedule.ts';
+import { earlyPatch, formatSchedule, isDiskFault, type Schedule, type Step, pickOf } from './schedule.ts';
 import { createSubject, type Subject } from './subject.ts';
 import { fetchRecord, readAllKeys, startTraffic, stopTraffic, waitUntilEachClientWrites } from './traffic.ts';
 
@@ -43,9 +46,16 @@ export function robustnessScenario(schedule: Schedule): Scenario {
         // Indented lines are changes of a status.
         if (!line.startsWith(' ')) run.logProgress(line);
       };
-      await play({ ...run, logProgress }, schedule, folder);
+      await play({ ...run, logProgress }, playablePart(schedule, logProgress), folder);
     },
   };
+}
+
+function playablePart(schedule: Schedule, log: (line: string) => void): Schedule {
+  const steps = schedule.steps.filter((step) => !isDiskFault(step));
+  if (steps.length === schedule.steps.length || hasLoopDevices()) return schedule;
+  log('left out full volumes, I/O errors and power cuts: they need a kernel with loop devices and XFS');
+  return { ...schedule, steps };
 }
 
 /** Plays the schedule. A final check judges the record, so that it runs also after a timeout. */
@@ -53,7 +63,11 @@ async function play(run: ScenarioRun, { seed, configuration, steps }: Schedule, 
   if (configuration.operator !== 'checkout') await installEarlierRelease(run, configuration.operator);
   if (configuration.version === earlyPatch)
     await localClusterOf(run).loadImage((await ensureEarlyEtcdImage((line) => run.logProgress(line))).archive);
-  const subject = await createSubject(run, configuration);
+  const subject = await createSubject(
+    run,
+    configuration,
+    steps.some(isDiskFault) ? { storageClassName: sizedClass } : {},
+  );
   const observer = new Observer(subject);
   const ended = new AbortController();
   const background = Promise.all([observer.run(ended.signal), followAdvice(subject, ended.signal)]);
@@ -99,7 +113,7 @@ async function perform(subject: Subject, step: Step): Promise<boolean> {
     if (step.atCutover === true) await waitForCutover(subject);
     subject.logProgress(`at ${step.at} s: ${step.do}`);
     subject.running.add(step);
-    await { ...actions, ...faults }[step.do](subject, step);
+    await { ...actions, ...faults, ...diskFaults }[step.do](subject, step);
     return true;
   } catch (error) {
     if (error instanceof DeadlineMissed || error instanceof InvariantViolation) throw error;

@@ -41,7 +41,10 @@ const actionFaultNames = [
 /** Faults that leave a member running. */
 const partialFaultNames = ['slow-disk', 'stall-disk', 'cut-link', 'lose-packets'] as const;
 
-export const faultNames = [...actionFaultNames, ...partialFaultNames] as const;
+/** Faults that need volumes with a size, and so loop devices. */
+export const diskFaultNames = ['fill-volume', 'fail-volume', 'cut-power'] as const;
+
+export const faultNames = [...actionFaultNames, ...partialFaultNames, ...diskFaultNames] as const;
 
 export const earlyPatch = versions.prebuilt.etcd;
 
@@ -127,7 +130,7 @@ export function drawSchedule(seed: number, minutes: number): Schedule {
         ...(action === 'migrate' && { atCutover: true }),
       });
   }
-  steps.push(...drawPartialFaults(seed, minutes));
+  steps.push(...drawPartialFaults(seed, minutes), ...drawDiskFaults(seed, minutes));
   return { seed, configuration, steps: steps.sort((a, b) => a.at - b.at) };
 }
 
@@ -145,6 +148,19 @@ function drawPartialFaults(seed: number, minutes: number): Step[] {
   return steps;
 }
 
+/** One at a time. As partial faults, they have their own random numbers and spare the first minute. */
+function drawDiskFaults(seed: number, minutes: number): Step[] {
+  const random = seededRandom(seed + 2_000_000_000);
+  const steps: Step[] = [];
+  for (let at = 75; at < minutes * 60; at += pickOf([70, 100, 130], random())) {
+    const pick = Math.floor(random() * 100) / 100;
+    steps.push({ at, do: pickOf(diskFaultNames, random()), pick, seconds: pickOf([15, 30, 60], random()) });
+  }
+  return steps;
+}
+
+export const isDiskFault = (step: Step): boolean => diskFaultNames.some((name) => name === step.do);
+
 /** The same schedule, with the previous release from start to end. */
 export const onPreviousRelease = ({ seed, configuration, steps }: Schedule): Schedule => ({
   seed,
@@ -157,6 +173,7 @@ const legend = ` at: seconds after the start. A step does not wait for earlier o
  do: ${actionNames.join(', ')},
      ${faultNames.join(', ')}.
  pick: from 0 to 0.99. Chooses among what exists by then: a member, a version, a point in time.
+     From 0.5 on, fill-volume and cut-power hit all members.
  seconds: how long a fault or a hibernation lasts, or when an action is cancelled.
  afterwards: cancel, or reapply with the same name and another pick. With either, migrate applies its Switch again.
      Faults, hibernate, recover-quorum and upgrade-operator ignore it.

@@ -31,7 +31,11 @@ export const password = 'the-password';
 /** The name that the status proposes for the Secret with the private key. */
 const keySecret = 'decryption-key';
 
-export async function createSubject(run: ScenarioRun, configuration: Configuration): Promise<Subject> {
+export async function createSubject(
+  run: ScenarioRun,
+  configuration: Configuration,
+  storage: { readonly storageClassName?: string },
+): Promise<Subject> {
   const { size, version, store, encryption } = configuration;
   const key = await generateX25519Identity();
   await Promise.all([
@@ -45,7 +49,7 @@ export async function createSubject(run: ScenarioRun, configuration: Configurati
     history: {},
     ...(encryption && { encryption: { recipients: [await identityToRecipient(key)] } }),
   };
-  await applyCluster(run, firstName, { size, version, backup, ...accessSpec(run, configuration) });
+  await applyCluster(run, firstName, { size, version, storage, backup, ...accessSpec(run, configuration) });
   await waitUntilSettled(run, firstName);
   await waitForBackedUp(run, 'True HistoryOnTime');
   return { ...run, configuration, destination, running: new Set(), name: firstName, size };

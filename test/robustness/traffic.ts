@@ -35,6 +35,12 @@ export async function waitUntilEachClientWrites(subject: Subject): Promise<void>
   await until('each client to write', look, timeoutSeconds);
 }
 
+/** Adds up to 10 MB of keys, because etcd notices a full volume only when it needs more space. */
+export async function growDatabase(subject: Subject): Promise<void> {
+  // With the API server stopped, the fault goes on without this load.
+  subject.logProgress((await ask(subject, 'POST', '/grow').catch(String)).trim());
+}
+
 export const stopTraffic = (subject: Subject): Promise<string> => ask(subject, 'POST', '/stop');
 
 /** Adds a read of all keys to the record. Default: those of the cluster under test. */

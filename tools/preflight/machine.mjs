@@ -44,12 +44,13 @@ export function machineCapabilities() {
     go: isUsableGo(goVersion),
     nodes: apt || missingPackages.length === 0,
     ipv6: existsSync('/proc/sys/net/ipv6'),
-    loop: existsSync('/dev/loop-control') && hasXfs(),
+    loop: hasLoopDevices(),
   };
 }
 
-/** Whether the kernel has XFS, or a module for it, which the first mount loads. */
-function hasXfs() {
+/** Whether the kernel has loop devices, and XFS for them. A module suffices, because the first mount loads it. */
+export function hasLoopDevices() {
+  if (!existsSync('/dev/loop-control')) return false;
   const isLoaded = /\bxfs\b/.test(readFileSync('/proc/filesystems', 'utf8'));
   return isLoaded || spawnSync('modprobe', ['--dry-run', 'xfs']).status === 0;
 }

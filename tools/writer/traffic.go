@@ -6,10 +6,12 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 
@@ -19,6 +21,9 @@ import (
 
 // How long a watch gets at the end to deliver the last write.
 const watchDeadline = 30 * time.Second
+
+// More large values than the free pages of the database take.
+const growthValues = 10
 
 type traffic struct {
 	endpoints    []string
@@ -62,6 +67,10 @@ func (t *traffic) run(path string, clients, rate int, listen string) {
 			http.Error(out, err.Error(), http.StatusInternalServerError)
 		}
 	})
+	http.HandleFunc("POST /grow", func(out http.ResponseWriter, _ *http.Request) {
+		written, err := t.grow()
+		fmt.Fprintf(out, "wrote %d of %d large values, error: %v", written, growthValues, err)
+	})
 	fail("stopped answering: %v", http.ListenAndServe(listen, nil))
 }
 
@@ -83,6 +92,24 @@ func (t *traffic) warmUp() error {
 	}
 	writers.Wait()
 	return errors.Join(failures...)
+}
+
+// grow writes large values under new keys that are not checked, until the first error.
+func (t *traffic) grow() (int, error) {
+	etcd, err := clientv3.New(t.config())
+	if err != nil {
+		return 0, err
+	}
+	defer etcd.Close()
+	for written := range growthValues {
+		ctx, cancel := context.WithTimeout(context.Background(), attemptDeadline)
+		_, err := etcd.Put(ctx, fmt.Sprintf("/growth/%d", time.Now().UnixNano()), strings.Repeat(" ", paddingBytes))
+		cancel()
+		if err != nil {
+			return written, err
+		}
+	}
+	return growthValues, nil
 }
 
 // runConnection works with one client object and one login. It ends when the CAs change, because applications must then restart.

@@ -12,6 +12,7 @@ import {
   etcdVersions,
   faultNames,
   formatSchedule,
+  isDiskFault,
   parseSchedule,
 } from '../../robustness/schedule.ts';
 
@@ -30,6 +31,11 @@ test('thirty seeds have each version, action and fault', () => {
   const all = Array.from({ length: 30 }, (_, seed) => drawSchedule(seed, 10));
   const drawn = all.flatMap(({ configuration, steps }) => [configuration.version, ...steps.map((step) => step.do)]);
   expect(new Set(drawn)).toEqual(new Set([...etcdVersions, ...actionNames, ...faultNames]));
+});
+
+test('the first minute has no disk fault, so that short seeds of known faults stay as they are', () => {
+  const steps = Array.from({ length: 30 }, (_, seed) => drawSchedule(seed, 1).steps).flat();
+  expect(steps.filter(isDiskFault)).toEqual([]);
 });
 
 test('a mistake in an edited schedule is named', () => {
