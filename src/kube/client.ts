@@ -10,6 +10,7 @@ import type {
   Kube,
   List,
   ListOptions,
+  LogOptions,
   Name,
   Patch,
   Subresource,
@@ -72,7 +73,7 @@ const deadlineMs = 10_000;
 
 /** Items per page of a list: large enough for almost all lists, small enough for a fast answer. */
 const pageSize = 500;
-/** The most bytes that one read of a Pod's log returns. */
+/** The most bytes that one read of a Pod's log returns by default. */
 const maxLogBytes = 16_384;
 
 /** Creates the API client. Rejects if the kubeconfig cannot be read. Connects at the first call. */
@@ -219,8 +220,9 @@ class Client implements Kube {
     await this.#remove('evict', podKind, at, { method: 'POST', path, body });
   }
 
-  async log(at: Name, container: string, lastLines?: number): Promise<string> {
-    const path = objectPath(podKind, at, { container, limitBytes: maxLogBytes, tailLines: lastLines }, 'log');
+  async log(at: Name, container: string, lastLines?: number, options: LogOptions = {}): Promise<string> {
+    const { previous, maxBytes: limitBytes = maxLogBytes } = options;
+    const path = objectPath(podKind, at, { container, limitBytes, tailLines: lastLines, previous }, 'log');
     return this.#send('log', podKind, at, { method: 'GET', path, read: readAsText });
   }
 

@@ -115,8 +115,8 @@ export interface Kube {
    * counts the eviction at once. Otherwise the call fails with DisruptionBudget.
    */
   evict(at: Name, uid: string, options?: EvictOptions): Promise<void>;
-  /** The log of a container, or its last lines, at most 16 KiB. Empty if the container has not started. */
-  log(at: Name, container: string, lastLines?: number): Promise<string>;
+  /** The log of a container, or its last lines, by default at most 16 KiB. Empty if it has not started. */
+  log(at: Name, container: string, lastLines?: number, options?: LogOptions): Promise<string>;
   /**
    * Streams changes. Ends normally with the server, after a long silence, or with the signal. Fails with Expired if the
    * resourceVersion is too old.
@@ -129,4 +129,10 @@ export interface EvictOptions {
   readonly graceSeconds?: number;
   /** Only asks whether the API server would accept it. */
   readonly dryRun?: true;
+}
+
+export interface LogOptions {
+  /** Reads the log of the container that `lastState` describes. */
+  readonly previous?: true | undefined;
+  readonly maxBytes?: number;
 }

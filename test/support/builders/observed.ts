@@ -11,7 +11,8 @@ import { ticketFacts, type ObservedMember } from '../../../src/controllers/clust
 import { peerURL } from '../../../src/controllers/cluster/desired/names.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { MemberAnswer } from '../../../src/controllers/cluster/observed/answer.ts';
-import type { ContainerEnd, EndCause } from '../../../src/controllers/cluster/observed/container.ts';
+import type { ContainerEnd } from '../../../src/controllers/cluster/observed/container.ts';
+import type { EndCause } from '../../../src/controllers/cluster/observed/crash-log.ts';
 import type { ImagePodFacts } from '../../../src/controllers/cluster/observed/image-pod.ts';
 import type { PodFacts } from '../../../src/controllers/cluster/observed/pod.ts';
 import type { Latch } from '../../../src/controllers/cluster/observed/latch.ts';

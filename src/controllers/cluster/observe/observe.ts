@@ -48,6 +48,7 @@ import {
 } from './kube.ts';
 import { observeOperatorSecret } from './auth/login.ts';
 import { observeNetworkPolicy } from './network-policy.ts';
+import { observePanics, withPanics } from './panics.ts';
 import { observeSnapshotAgents } from './snapshot-agents.ts';
 import { observeSourceObjects } from './standby/source-objects.ts';
 import { observeStandby } from './standby/standby.ts';
@@ -164,11 +165,12 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, remembere
   const slot = observeCreationSlot(sources.tryAcquireSlot, labelled);
   const beside = { ...saved, ...ending, ...login, ...standby, ...slot };
   const soFar = { ...buildObserved(cluster, reads, first, remembered), ...beside, settings, now: now() };
-  const [found, foundPods, foundServices, logs, answers, auth, fence, old] = await Promise.all([
+  const [found, foundPods, foundServices, logs, panics, answers, auth, fence, old] = await Promise.all([
     findByName(kube, claimKind, cluster.namespace, claimsToFind(cluster, reads, first)),
     findByName(kube, podKind, cluster.namespace, podsToFind(cluster, reads, first)),
     findByName(kube, serviceKind, cluster.namespace, servicesToFind(cluster, reads, soFar)),
     readLogs(kube, logsToRead(reads, remembered.last)),
+    observePanics(kube, [...reads.pods, ...reads.restorePods], remembered.last),
     withNeededMetrics(sources, asked, first, reads.cluster, soFar),
     observeAuth(sources, asked, soFar, remembered),
     observeFence(etcd, asked, soFar),
@@ -182,12 +184,12 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, remembere
     logs,
   };
   const observed = {
-    ...buildObserved(cluster, whole, answers, remembered),
+    ...buildObserved(cluster, withPanics(whole, panics), answers, remembered),
     ...generateNamesAndToken(cluster, sources),
     ...beside,
     ...fence,
     ...old,
-    ...withoutUndefined({ auth, restore }),
+    ...withoutUndefined({ auth, restore, panics }),
     now: now(),
     settings,
   };

@@ -6,6 +6,7 @@ import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { containersOf } from '../desired/container.ts';
 import { ticketName } from '../desired/names.ts';
+import { endCauseOf, lastLogMessage, type EndCause } from './crash-log.ts';
 
 /** Whether the Pod is in a terminal phase. */
 export const hasEnded = ({ status }: Pod): boolean => status?.phase === 'Failed' || status?.phase === 'Succeeded';
@@ -294,49 +295,6 @@ const memberFile = /\/\S*\/member\/((?:wal|snap)(?:\/db)?)[\w./-]*/g;
 /** Removes full stops and spaces from the end: our own sentence continues there. */
 const trimTrailingPeriods = (text: string): string => text.replace(/[\s.]+$/, '');
 
-/** Why etcd exited, by known phrases in its last log line: empty disk, inconsistent data, or full disk. */
-function endCauseOf(message: string | undefined): EndCause | undefined {
-  const lastMessage = lastLogMessage(message);
-  return endCausesByPhrase.find(([phrase]) => lastMessage.includes(phrase))?.[1];
-}
-
-/** Log phrases that identify why etcd exited. They are from etcd's source, the same from 3.4 to 3.7. */
-const endCausesByPhrase: readonly (readonly [string, EndCause])[] = [
-  ['cannot fetch cluster info from peer urls', 'EmptyDisk'],
-  ['found data inconsistency with peers', 'DataDiffers'],
-  ['no space left on device', 'DiskFull'],
-  ['failed to repair WAL: unexpected EOF', 'WALRepairFailed'],
-];
-
-/** etcd logs JSON. Of its last line, the message and the error say why it ended. */
-function lastLogMessage(log = ''): string {
-  const line = lastRelevantLine(log.trim().split('\n'));
-  const { msg, error }: { msg?: string; error?: string } = parseJsonObjectOr(line, { msg: line });
-  return [msg, error].filter((part) => part !== undefined).join(': ');
-}
-
-/**
- * The last line of a log. Where etcd refuses a flag, the line before its usage text says which flag. A panic ends with
- * stack frames.
- */
-function lastRelevantLine(lines: readonly string[]): string {
-  const usage = lines.indexOf('Usage:');
-  const last = (usage > 0 ? lines[usage - 1] : lines.at(-1)) ?? '';
-  if (!/^\s+\S+\.(go|s):\d+/.test(last)) return last;
-  // The kubelet keeps only the end of the log.
-  return lines.find((line) => /^(panic|fatal error): /.test(line)) ?? 'it has panicked';
-}
-
-/** Parses JSON, and returns the fallback if the text is invalid or no object. */
-function parseJsonObjectOr<T>(text: string, otherwise: T): T {
-  try {
-    const parsed: T | null = JSON.parse(text);
-    return typeof parsed === 'object' && parsed !== null ? parsed : otherwise;
-  } catch {
-    return otherwise;
-  }
-}
-
 /** How a container terminated. */
 export interface ContainerEnd {
   /** The exit code. Absent: the kubelet does not know. */
@@ -346,16 +304,3 @@ export interface ContainerEnd {
   /** By the clock of the node; milliseconds since the epoch. */
   readonly at?: number;
 }
-
-/** The known causes of an exit of etcd. */
-export type EndCause =
-  /** etcd found no data, and no peer answered its question about the cluster. */
-  | 'EmptyDisk'
-  /** etcd compared its data with its peers before it served, and found a difference. */
-  | 'DataDiffers'
-  /** etcd could not write. */
-  | 'DiskFull'
-  /** A WAL record is torn, and etcd could not write the copy of the file that it makes before a repair. */
-  | 'WALRepairFailed'
-  /** The kernel killed etcd, at its memory limit or on a node without free memory. */
-  | 'OutOfMemory';

@@ -109,6 +109,8 @@ export interface Observed {
   readonly versionSnapshot?: VersionSnapshot;
   /** Absent if no snapshot is to be restored, and after the first member has started. */
   readonly restore?: RestoreSource;
+  /** By container: the panic in its log, or empty if that has none. Absent unless a container has ended with one. */
+  readonly panics?: Readonly<Record<string, string>>;
   /** Absent without a restore Pod. */
   readonly restoreProgress?: RestoreProgress;
   /** Absent if no EtcdOperation asks for a restore of this etcd cluster. */
