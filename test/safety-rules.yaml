@@ -1134,3 +1134,13 @@ test/unit/controllers/cluster/rules/dead-node.test.ts:
   - the out-of-service taint is not advised for data in memory, or without a sign of a dead node
 test/unit/controllers/cluster/rules/scale-placement.test.ts:
   - no member joins on the node of a voter that cannot leave
+test/unit/controllers/cluster/rules/disk-faults.test.ts:
+  - one crash is no proof of damage
+  - a member whose mount has failed gets only one new Pod
+  - a Pod whose data would end with it is not replaced for its mount
+  - the PVC of a damaged member is kept
+test/unit/controllers/cluster/rules/disk-outages.test.ts:
+  - a policy gives up a damaged member only beside an intact voter that runs with the same spec
+  - no policy acts on volumes that are only full or read-only
+test/unit/controllers/cluster/observe/crash-log.test.ts:
+  - a failing volume is no proof of damaged files

@@ -57,6 +57,8 @@ export const annotations = {
   defragmented: `${group}/defragmented`,
   degraded: `${group}/degraded`,
   data: `${group}/data`,
+  damage: `${group}/damage`,
+  failedMount: `${group}/failed-mount`,
   /** On the PVC and on the Pod: how the member uses TLS with its peers, and with clients. Absent: not at all. */
   peerTLS: `${group}/peer-tls`,
   clientTLS: `${group}/client-tls`,

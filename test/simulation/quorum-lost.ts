@@ -1,6 +1,6 @@
 // Simulates permanent quorum loss and the decision to continue with the remaining data. Its invariants check what truly
 // remains.
-import { logReaderContainerName } from '../../src/controllers/cluster/desired/restore-pod.ts';
+import { logReaderContainerName } from '../../src/controllers/cluster/desired/survivor-containers.ts';
 import { logReadingPod } from '../../src/controllers/cluster/gates/restore/raft-logs.ts';
 import type { ObservedMember } from '../../src/controllers/cluster/observed/member.ts';
 import type { OpenOperationTask } from '../../src/controllers/cluster/observed/operation.ts';

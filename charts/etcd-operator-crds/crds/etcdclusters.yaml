@@ -770,7 +770,7 @@ spec:
                         - Report
                       description: "What the operator does about a member that runs, but is slow, stuck or partitioned. Mitigate: moves the leader and new clients away. If the member fails reads, restarts it once, and replaces it after replaceAfter. Report: only reports it. Default: Mitigate."
                     quorumLoss:
-                      description: What the operator does after the data of so many members is lost that the others are no quorum. The operator never gives up members that can come back.
+                      description: What the operator does after the data of so many members is lost or damaged that the others are no quorum. The operator never gives up members that can come back, and damaged members only if an intact voter runs.
                       type: object
                       properties:
                         policy:
@@ -3215,12 +3215,15 @@ spec:
                             type: integer
                             format: int64
                             description: The last log entry that the member knows to be committed. Absent if the member did not answer since the loss.
+                          unwritable:
+                            type: boolean
+                            description: True if etcd cannot run on this data, because the volume is full or read-only.
                         required:
                           - name
                     away:
                       type: array
                       maxItems: 9
-                      description: "Members that can come back with their data: their volumes exist, but not on a node that answers."
+                      description: "Members that can come back with their data: their volumes exist, but have I/O errors, or are not on a node that answers."
                       x-kubernetes-list-type: atomic
                       items:
                         type: string
@@ -3235,6 +3238,26 @@ spec:
                         type: string
                         maxLength: 63
                         description: Name of a member.
+                    damaged:
+                      type: array
+                      maxItems: 9
+                      description: Members that cannot start, because etcd has found a damaged file at repeated starts.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A member.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            description: Name of the member.
+                          file:
+                            type: string
+                            maxLength: 32
+                            description: "WAL: a recovery can still use the database file. Database: a recovery can use nothing."
+                        required:
+                          - name
+                          - file
                     leaderless:
                       type: boolean
                       description: True if the survivors run, but have elected no leader for a minute. They cannot connect to each other, or etcd waits for voters that the operator does not know.
@@ -3290,7 +3313,7 @@ spec:
                         description: The last log entry of the survivor. The new cluster has all data up to this entry.
                       possiblyIncomplete:
                         type: boolean
-                        description: Most volumes were lost or damaged during a restore of the newest data, so the survivor can lack writes.
+                        description: "The data of the survivor can lack writes: only its database file was usable, or most volumes were lost or damaged during a restore of the newest data."
                       givenUp:
                         type: array
                         maxItems: 9

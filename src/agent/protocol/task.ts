@@ -205,6 +205,8 @@ export interface ReadLogTask {
   readonly from: string;
   /** A backup tool has restored the volume. It is then `DataDamaged` also if it lacks files, or is of a learner. */
   readonly isCopy?: true;
+  /** The WAL is damaged. The answer has the last entry that the database file has applied. */
+  readonly isDatabaseOnly?: true;
 }
 
 /** Any job that the operator can give an agent Pod, told apart by `kind`. */

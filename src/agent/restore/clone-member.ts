@@ -10,7 +10,7 @@ import { VerifyingSnapshotStream } from '../formats/check-stream.ts';
 import { AgentError } from '../failure.ts';
 import { writeTemporaryIdentity, readClientIdentity } from '../identity.ts';
 import { startFileReports, type ProgressTools } from '../progress.ts';
-import { readAppliedIndex, readCopiedMember } from './copied-member.ts';
+import { readAppliedEntry, readAppliedIndex, readCopiedMember } from './copied-member.ts';
 import { retryUntilEtcdStarts, type StartupWait } from './wait-for-etcd.ts';
 import { commitAllEntries, readWal } from '../formats/raft-log.ts';
 import { writeRestoreSource, answerIfAlreadyRestored, failIfDiskFull } from '../formats/restored-volume.ts';
@@ -39,7 +39,8 @@ export async function cloneMemberData(task: CloneMemberTask): Promise<AgentAnswe
 }
 
 /** Runs the task ReadLog: reports the term and index of the last entry in an old member's WAL. */
-export async function readLastLogEntry({ from, isCopy }: ReadLogTask): Promise<AgentAnswer> {
+export async function readLastLogEntry({ from, isCopy, isDatabaseOnly }: ReadLogTask): Promise<AgentAnswer> {
+  if (isDatabaseOnly === true) return { ok: true, lastEntry: await readAppliedEntry(join(from, memberDir)) };
   const { last } = await (isCopy === true ? readCopiedMember(join(from, memberDir)) : readWal(join(from, walDir)));
   return { ok: true, lastEntry: last };
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { AgentError, errorClause } from '../failure.ts';
 import { readBucketEntries, readBuckets, readNewestMeta } from '../formats/database-file.ts';
 import { maxMissingEntries, readWal } from '../formats/raft-log.ts';
+import type { LastRaftEntry } from '../protocol/task.ts';
 
 /** Reads the WAL in this folder `member`. Throws DataDamaged unless it is the whole copy of a voter. */
 export const readCopiedMember = (folder: string): ReturnType<typeof readWal> =>
@@ -22,8 +23,17 @@ async function checkCopy(folder: string): ReturnType<typeof readWal> {
 }
 
 /** The raft index of the database in this folder `member`. */
-export const readAppliedIndex = async (folder: string): Promise<number> =>
-  Number((await readValue(join(folder, 'snap/db'), 'meta', 'consistent_index'))?.readBigUInt64BE() ?? 0);
+export const readAppliedIndex = (folder: string): Promise<number> => readMetaNumber(folder, 'consistent_index');
+
+/** The last raft entry in that database. etcd 3.4 stores no term, so any intact log counts as longer. */
+export const readAppliedEntry = (folder: string): Promise<LastRaftEntry> =>
+  Promise.all([readMetaNumber(folder, 'term'), readAppliedIndex(folder)]).then(
+    ([term, index]) => ({ term, index }),
+    rethrowAsDamage,
+  );
+
+const readMetaNumber = async (folder: string, key: string): Promise<number> =>
+  Number((await readValue(join(folder, 'snap/db'), 'meta', key))?.readBigUInt64BE() ?? 0);
 
 /** Reads one value of a small bucket. */
 async function readValue(database: string, bucketName: string, key: string): Promise<Buffer | undefined> {

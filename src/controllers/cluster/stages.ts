@@ -2,6 +2,7 @@
 import type { Need, Rule } from './gates/rule.ts';
 import { bootstrapRule } from './rules/startup/bootstrap.ts';
 import { certificatesRule } from './rules/startup/certificates.ts';
+import { diskFaultsRule } from './rules/startup/disk-faults.ts';
 import { firstMembersRule } from './rules/startup/first-members.ts';
 import { hibernateRule } from './rules/startup/hibernate.ts';
 import { integrityRule } from './rules/startup/integrity.ts';
@@ -162,6 +163,7 @@ export const stages: readonly Stage[] = [
       { rule: integrityRule, needs: ['own leader'], repairs: true },
       { rule: certificatesRule, needs: ['names'] },
       { rule: podsRule, needs: [], repairs: true },
+      { rule: diskFaultsRule, needs: [], repairs: true },
       { rule: firstMembersRule, needs: ['own leader', 'names', 'valid spec', 'certificates'] },
       { rule: restoreRule, needs: ['own leader', 'names', 'valid spec'] },
       { rule: bootstrapRule, needs: ['own leader', 'names', 'valid spec', 'certificates'] },

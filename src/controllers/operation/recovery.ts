@@ -8,6 +8,7 @@ import {
   overlookedSurvivors,
   permanentRecoveryObstacle,
   recoveryObstacle,
+  survivingDataOf,
 } from '../../crd/helpers/recovery.ts';
 import { formatShortList } from '../../values/sentence.ts';
 import { parseTimeMs } from '../../values/time.ts';
@@ -19,10 +20,14 @@ import { ownRecovery, progressAfterDataReplaced, whyOtherCluster } from './refus
 export function recoverQuorumProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const done = ownRecovery(o, cluster);
   if (done === undefined) return whyOtherCluster(o, cluster) ?? beforeRecovery(o, cluster);
-  const { survivor = 'an old member', lastIndex } = done;
+  const { survivor = 'an old member', lastIndex, possiblyIncomplete } = done;
   const index = lastIndex === undefined ? '' : ` up to log index ${String(lastIndex)}`;
+  const data =
+    possiblyIncomplete === true
+      ? `the database file of ${survivor}, without the writes that only its WAL had`
+      : `the data of ${survivor}${index}`;
   return (
-    progressAfterDataReplaced(cluster, `the data of ${survivor}${index}`, done) ??
+    progressAfterDataReplaced(cluster, data, done) ??
     progressWithClusterPlan(cluster, 'RecoveringQuorum', 'The cluster continues with the data that is left.')
   );
 }
@@ -79,7 +84,7 @@ function progressWithoutLoss(o: ObservedOperation, { status }: EtcdCluster): Ope
 /** The progress of a RecoverQuorum during a reported quorum loss, by the members whose data is left. */
 function progressAfterLoss(o: ObservedOperation, { status }: EtcdCluster, loss: QuorumLossStatus): OperationProgress {
   const { spec } = o.operation;
-  const left = { ...loss, survivors: loss.survivors.map(({ name }) => name) };
+  const left = survivingDataOf(loss);
   const hopeless = permanentRecoveryObstacle(left, spec);
   if (hopeless !== undefined) return (status?.size === 0 ? refuseWithoutMembers : refuseRecovery)(hopeless);
   const others = overlookedSurvivors(left, spec, parseTimeMs(loss.sinceTime), acceptedAt(o));

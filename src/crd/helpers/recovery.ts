@@ -3,7 +3,13 @@ import { quorumSize } from '../../etcd/quorum.ts';
 import { durationMs } from '../../values/duration.ts';
 import { formatShortList } from '../../values/sentence.ts';
 import { parseTimeMs } from '../../values/time.ts';
-import type { Condition, EtcdCluster, EtcdClusterSpec, EtcdClusterStatus } from '../schema/etcdcluster.ts';
+import type {
+  Condition,
+  EtcdCluster,
+  EtcdClusterSpec,
+  EtcdClusterStatus,
+  QuorumLossStatus,
+} from '../schema/etcdcluster.ts';
 import type { Restore } from '../schema/restore.ts';
 
 /** How long a member must be down before the operator replaces it, in milliseconds. Undefined means never. */
@@ -19,18 +25,50 @@ export const defaultRevisionJump = 1_000_000_000;
 
 export const isPointInTimeRestore = ({ target = 'Snapshot' }: Restore): boolean => target !== 'Snapshot';
 
+/** The files of a member that etcd can find damaged. */
+export const damagedFiles = ['WAL', 'Database'] as const;
+export type DamagedFile = (typeof damagedFiles)[number];
+
 /**
- * The names of all voters after a loss of quorum, grouped by whether their data survives, is unreachable, or is lost.
+ * The names of all voters after a loss of quorum, grouped by whether their data survives, is unreachable, is lost, or
+ * is damaged.
  */
 export interface SurvivingData {
   readonly survivors: readonly string[];
   readonly away: readonly string[];
   readonly lost: readonly string[];
+  readonly damaged?: readonly { readonly name: string; readonly file: string }[] | undefined;
+  /** Those survivors whose volume is full or read-only. A recovery can copy their data, but they form no quorum. */
+  readonly unwritable?: readonly string[] | undefined;
   /** The survivors run, but elect no leader. */
   readonly leaderless?: boolean | undefined;
   /** The PVC with the data that the last recovery continued with. */
   readonly oldPVC?: string | undefined;
 }
+
+/** What `status.quorumLoss` says. */
+export const survivingDataOf = (loss: QuorumLossStatus): SurvivingData => ({
+  ...loss,
+  survivors: loss.survivors.map(({ name }) => name),
+  unwritable: loss.survivors.filter(({ unwritable }) => unwritable === true).map(({ name }) => name),
+});
+
+/** The members whose WAL is damaged. Their database file has all but the last writes. */
+export const membersWithDatabaseOnly = ({ damaged = [] }: SurvivingData): readonly string[] =>
+  damaged.filter(({ file }) => file === 'WAL').map(({ name }) => name);
+
+/** The members whose data a recovery can read now. The intact ones are first, and so win a tie. */
+const readableMembers = (left: SurvivingData): readonly string[] => [
+  ...left.survivors,
+  ...membersWithDatabaseOnly(left),
+];
+
+/** Whether any member has data that a recovery can use, now or after its return. */
+export const hasMemberData = (left: SurvivingData): boolean => readableMembers(left).length + left.away.length > 0;
+
+/** How many of the voters are a quorum. */
+export const quorumSizeOf = ({ survivors, away, lost, damaged = [] }: SurvivingData): number =>
+  quorumSize(survivors.length + away.length + lost.length + damaged.length);
 
 /** What an EtcdOperation of type RecoverQuorum asks for: the member whose data stays, and the members to give up. */
 export interface RecoveryRequest {
@@ -46,25 +84,28 @@ export function recoveryCandidates(
   left: SurvivingData,
   { survivor, givenUp = [] }: RecoveryRequest,
 ): readonly string[] {
-  const { survivors, away, oldPVC } = left;
-  if (survivor !== undefined && survivor === oldPVC) return survivors.length + away.length === 0 ? [oldPVC] : [];
-  return survivors.filter((name) => !givenUp.includes(name) && (survivor === undefined || name === survivor));
+  if (survivor !== undefined && survivor === left.oldPVC) return hasMemberData(left) ? [] : [survivor];
+  return readableMembers(left).filter((name) => !givenUp.includes(name) && (survivor ?? name) === name);
 }
 
 /**
- * Why a quorum recovery cannot go ahead with the surviving data now. Undefined: it can.
- * Time alone never gives a member up: members that do not answer can still serve clients behind a broken network.
+ * Why a quorum recovery cannot go ahead with the surviving data now. Undefined: it can. It advises `givenUp` only where
+ * data is then left. Time alone never gives a member up: members that do not answer can still serve clients behind a
+ * broken network.
  */
 export function recoveryObstacle(left: SurvivingData, asked: RecoveryRequest): string | undefined {
-  const { survivors, away, lost } = left;
+  const { survivors, away, unwritable = [] } = left;
   const isKept = (name: string): boolean => asked.givenUp?.includes(name) !== true;
+  const hasCandidate = recoveryCandidates(left, asked).length > 0;
   const returning = away.filter(isKept);
   if (returning.length > 0)
-    return `${formatShortList(returning)} can come back with their data. Wait for them, or name them in givenUp`;
-  const present = survivors.filter(isKept);
-  if (left.leaderless !== true && present.length >= quorumSize(survivors.length + away.length + lost.length))
-    return `${formatShortList(present)} have their data, and are a quorum. Fix what keeps them down, or name them in givenUp`;
-  return recoveryCandidates(left, asked).length > 0 ? undefined : whyNoCandidate(left, asked);
+    return `${formatShortList(returning)} can come back with their data. Wait for them${hasCandidate ? ', or name them in givenUp' : ''}`;
+  if (!hasCandidate) return whyNoCandidate(left, asked);
+  const present = survivors.filter((name) => isKept(name) && !unwritable.includes(name));
+  if (left.leaderless === true || present.length < quorumSizeOf(left)) return undefined;
+  return present.length === 1
+    ? `${formatShortList(present)} has its data, and is a quorum. Fix what keeps it down. ${restoreAdvice}`
+    : `${formatShortList(present)} have their data, and are a quorum. Fix what keeps them down, or name all but the survivor in givenUp`;
 }
 
 /**
@@ -72,23 +113,32 @@ export function recoveryObstacle(left: SurvivingData, asked: RecoveryRequest): s
  * Undefined if waiting can help: a member that is away can return or turn out to be lost, for example.
  */
 export function permanentRecoveryObstacle(left: SurvivingData, asked: RecoveryRequest): string | undefined {
-  const { survivors, away, lost } = left;
+  const { survivors, away, lost, damaged = [] } = left;
   const { survivor, givenUp = [] } = asked;
   const ifAllReturn = recoveryCandidates({ ...left, survivors: [...survivors, ...away] }, asked);
+  const unusable = [...lost, ...damaged.map(({ name }) => name), ...givenUp];
   // The status names an old PVC, or a learner, only when no voter has data.
-  const isHidden =
-    survivor !== undefined && survivors.length === 0 && away.length > 0 && ![...lost, ...givenUp].includes(survivor);
+  const isHidden = survivor !== undefined && survivors.length === 0 && away.length > 0 && !unusable.includes(survivor);
   return ifAllReturn.length > 0 || isHidden ? undefined : whyNoCandidate(left, asked);
 }
 
+/** Whether the only voter could run on its data. No recovery then helps it. */
+const isOnlyVoterWritable = (left: SurvivingData): boolean =>
+  quorumSizeOf(left) === 1 && left.survivors.length > (left.unwritable ?? []).length && left.leaderless !== true;
+
+const restoreAdvice = 'To go back to a snapshot, create an EtcdOperation of type Restore';
+
 /** Why a quorum recovery has no member whose data it can continue with. */
-function whyNoCandidate({ survivors, oldPVC }: SurvivingData, { survivor, givenUp = [] }: RecoveryRequest): string {
-  const named = survivors.filter((name) => givenUp.includes(name) && (survivor ?? name) === name);
-  if (named.length > 0) return `${formatShortList(named)} still has data, but givenUp names it. Remove it from givenUp`;
+function whyNoCandidate(left: SurvivingData, { survivor, givenUp = [] }: RecoveryRequest): string {
+  const named = readableMembers(left).filter((name) => givenUp.includes(name) && (survivor ?? name) === name);
+  if (named.length > 0)
+    return isOnlyVoterWritable(left)
+      ? `no data is left without ${formatShortList(named)}. ${restoreAdvice}`
+      : `${formatShortList(named)} still has data, but givenUp names it. Remove the survivor from givenUp`;
   if (survivor !== undefined) return `the operator cannot read data of ${survivor}`;
-  return oldPVC === undefined
-    ? 'no member has data. To go back to a snapshot, create an EtcdOperation of type Restore'
-    : `no member has data. To continue with the data from before the last recovery, set survivor to ${oldPVC}`;
+  return left.oldPVC === undefined
+    ? `no member has data. ${restoreAdvice}`
+    : `no member has data. To continue with the data from before the last recovery, set survivor to ${left.oldPVC}`;
 }
 
 // An EtcdOperation is for the outage of its time. All times are by the clock of the operator, in milliseconds since the

@@ -10,7 +10,7 @@ export const workReasons = {
   CreatingMembers: work('The operator creates the PVCs and Pods of new members.'),
   StartingMembers: work('All first members are ready, and the operator starts them together.'),
   RecordingMembers: work(
-    'The operator notes on each PVC which member runs on it, so that no member starts on an empty disk.',
+    'The operator notes on each PVC which member runs on it, so that no member starts on an empty disk. It also notes damaged files there.',
     undefined,
     'LatchingMembers',
   ),
@@ -64,7 +64,7 @@ export const workReasons = {
     'RemovingEndedPod',
   ),
   RecreatingPods: work(
-    'Pods that do not run are replaced: the spec has changed since they were created.',
+    'Pods that do not run are replaced: the spec has changed since they were created, or their volume must be mounted again.',
     undefined,
     'RemakingPods',
   ),

@@ -6,7 +6,7 @@ import { choice, flag, list, object, operationUIDField, text, time } from './sch
 
 /** The schema of the EtcdCluster setting for what the operator does when the data of a majority of members is lost. */
 export const quorumLossSpecSchema = object(
-  'What the operator does after the data of so many members is lost that the others are no quorum. The operator never gives up members that can come back.',
+  'What the operator does after the data of so many members is lost or damaged that the others are no quorum. The operator never gives up members that can come back, and damaged members only if an intact voter runs.',
   {
     policy: choice(
       'Manual: the operator waits for an EtcdOperation of type RecoverQuorum. Survivor: the cluster continues with the data of the member that has most. Writes that only lost members had are then lost. Snapshot: the same, and if no member has data, the cluster goes back to its newest verified snapshot. Default: Manual.',
@@ -50,13 +50,28 @@ export const quorumLossStatusSchema = object(
         lastIndex: int64Field(
           'The last log entry that the member knows to be committed. Absent if the member did not answer since the loss.',
         ),
+        unwritable: Type.Optional(
+          flag('True if etcd cannot run on this data, because the volume is full or read-only.'),
+        ),
       }),
       9,
     ),
     away: memberNamesField(
-      'Members that can come back with their data: their volumes exist, but not on a node that answers.',
+      'Members that can come back with their data: their volumes exist, but have I/O errors, or are not on a node that answers.',
     ),
     lost: memberNamesField('Members whose data is lost for good.'),
+    damaged: Type.Optional(
+      list(
+        'Members that cannot start, because etcd has found a damaged file at repeated starts.',
+        object('A member.', {
+          name: text('Name of the member.', { maxLength: 63 }),
+          file: text('WAL: a recovery can still use the database file. Database: a recovery can use nothing.', {
+            maxLength: 32,
+          }),
+        }),
+        9,
+      ),
+    ),
     leaderless: Type.Optional(
       flag(
         'True if the survivors run, but have elected no leader for a minute. They cannot connect to each other, or etcd waits for voters that the operator does not know.',
@@ -85,7 +100,9 @@ export const recoveryRecordSchema = object('An earlier etcd cluster, whose data 
   ),
   lastIndex: int64Field('The last log entry of the survivor. The new cluster has all data up to this entry.'),
   possiblyIncomplete: Type.Optional(
-    flag('Most volumes were lost or damaged during a restore of the newest data, so the survivor can lack writes.'),
+    flag(
+      'The data of the survivor can lack writes: only its database file was usable, or most volumes were lost or damaged during a restore of the newest data.',
+    ),
   ),
   givenUp: Type.Optional(
     memberNamesField('Members that a person gave up, so the operator did not wait for the end of their Pods.'),

@@ -3,8 +3,7 @@
 import type { ContainerEnd } from '../observed/container.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isHealthy, isOnDeadNode } from './members.ts';
-import { awaitsLeader } from './survivor.ts';
+import { awaitsLeader, isHealthy, isOnDeadNode } from './members.ts';
 
 /** What the container runtime reports for a process that ended with its node. */
 const rebootExitCode = 255;
@@ -16,7 +15,7 @@ export function lastCrashOf({ pod }: ObservedMember): ContainerEnd | undefined {
 }
 
 /** Whether the current process has finished its start, as the kubelet or the operator sees it. */
-function isPastStartup(m: ObservedMember): boolean {
+export function isPastStartup(m: ObservedMember): boolean {
   if (m.pod?.container.state !== 'running') return false;
   return m.pod.containersReady || m.pod.failsReadiness === true || m.answer.reachable || awaitsLeader(m);
 }

@@ -5,6 +5,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { unresolvedCrashOf } from './crashes.ts';
 import { awaitsRestore, hasEmptiedDisk, exitedOnInconsistentData, volumeLossReason } from './data.ts';
+import { awaitsRemount, damagedFileNames, damagedFileOf } from './disk-faults.ts';
 import { hasStarted } from './identity.ts';
 import { isDefragmenting } from './space.ts';
 import { isHealthy, isVoter, formatMemberNames, type ReachableMemberAnswer } from './members.ts';
@@ -78,7 +79,17 @@ export function detailedMemberProblem(o: Observed, m: ObservedMember): string {
   const notes = [claimProblem(m), diskProblem(m), rollbackProblem(m), nodeProblem(o, m)].filter(
     (note) => note !== undefined,
   );
-  return notes.length === 0 ? primaryProblem(m) : `${primaryProblem(m)} (${notes.join('; ')})`;
+  const problem = `${diskFaultPrefix(m)}${primaryProblem(m)}`;
+  return notes.length === 0 ? problem : `${problem} (${notes.join('; ')})`;
+}
+
+/** Names a fault of the volume or its files before the long error of etcd, which a plan's message can cut off. */
+function diskFaultPrefix(m: ObservedMember): string {
+  const file = damagedFileOf(m);
+  if (file !== undefined) return `its ${damagedFileNames[file]} is damaged: `;
+  if (awaitsRemount(m)) return 'its volume has failed, and is not mounted again: ';
+  if (unresolvedCrashOf(m)?.cause === 'ReadOnly') return 'its volume is read-only: ';
+  return unresolvedCrashOf(m)?.cause === 'IOError' ? 'its volume has I/O errors: ' : '';
 }
 
 /** Lists for a status message the problem of each member, with those of its PVC, disk and node. */

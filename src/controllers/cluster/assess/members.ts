@@ -168,3 +168,7 @@ export const voterVersions = (o: Observed): readonly string[] =>
   presumedVoters(o)
     .flatMap((m) => reachableAnswerOf(m)?.version ?? m.latch.version ?? [])
     .sort(compareVersionStrings);
+
+/** Whether the member runs and knows no leader. */
+export const awaitsLeader = ({ answer }: ObservedMember): boolean =>
+  answer.reachable ? answer.leader === undefined : answer.leaderless === true;

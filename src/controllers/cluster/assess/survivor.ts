@@ -1,25 +1,24 @@
 // After a loss of quorum: whose data is left, and who has most of it. Pure.
 import type { BootstrapStatus } from '../../../crd/schema/etcdcluster.ts';
-import type { SurvivingData } from '../../../crd/helpers/recovery.ts';
+import { hasMemberData, type SurvivingData } from '../../../crd/helpers/recovery.ts';
 import { quorumSize } from '../../../etcd/quorum.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { hasSuspectData } from '../observed/latch.ts';
+import { hasSuspectData, notedDamageOf } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { dataLossReason } from './data.ts';
+import { damagedFileOf, hasUnreadableVolume, hasUnwritableVolume, isDamaged } from './disk-faults.ts';
 import { hasStarted, isFormerMember } from './identity.ts';
-import { reachableAnswerOf, isOnDeadNode, presumedVoters } from './members.ts';
+import { awaitsLeader, reachableAnswerOf, isOnDeadNode, presumedVoters } from './members.ts';
 
 /**
- * After a loss of quorum, sorts the members by their data into survivors, unavailable (`away`) and lost. If all are
- * lost, adds an old PVC with data, if any. How long a member has been down changes nothing.
+ * After a loss of quorum, sorts the members by their data into survivors, unavailable (`away`), lost and damaged. If
+ * none has data, adds an old PVC with data, if any. How long a member has been down changes nothing.
  */
 export function dataLeft(o: Observed): SurvivingData {
   const left = { ...dataLeftOnMembers(o), ...(isLeaderless(o) ? { leaderless: true } : {}) };
-  return left.survivors.length + left.away.length > 0
-    ? left
-    : withoutUndefined({ ...left, oldPVC: lastSurvivorClaim(o) });
+  return hasMemberData(left) ? left : withoutUndefined({ ...left, oldPVC: lastSurvivorClaim(o) });
 }
 
 /**
@@ -49,10 +48,6 @@ export function isLeaderless(o: Observed): boolean {
   const isLong = plan?.reason === 'WaitingForLeader' && o.now - parseTimeMs(plan.sinceTime) >= maxElectionMs;
   return isLong || quorumLoss?.leaderless === true;
 }
-
-/** Whether the member runs and knows no leader. */
-export const awaitsLeader = ({ answer }: ObservedMember): boolean =>
-  answer.reachable ? answer.leader === undefined : answer.leaderless === true;
 
 /**
  * The old PVC with the newest data: one of an abandoned recovery, or the one that the last recovery has copied. Both
@@ -94,26 +89,35 @@ const usableOldClaims = ({ retained }: Observed): Observed['retained'] =>
 function dataLeftOnMembers(o: Observed): SurvivingData {
   const voters = presumedVoters(o);
   const left = groupByDataState(o, voters);
-  if (o.membership.known || left.survivors.length + left.away.length > 0) return left;
+  if (o.membership.known || hasMemberData(left)) return left;
   // Perhaps the learner was promoted a moment ago. The cluster can continue with its data, also if it was not.
   const learners = o.members.filter((m) => hasStarted(m) && !isFormerMember(o, m) && !voters.includes(m));
-  return { ...groupByDataState(o, learners), lost: left.lost };
+  return { ...left, ...groupByDataState(o, learners), lost: left.lost };
 }
 
-/** Groups member names by whether their data has survived a loss of quorum, is unavailable (`away`), or is lost. */
+/** Groups member names by the state of their data. */
 function groupByDataState(o: Observed, members: readonly ObservedMember[]): SurvivingData {
-  const namesOf = (state: keyof SurvivingData) =>
-    members.filter((m) => dataStateOf(o, m) === state).map(({ name }) => name);
-  return { survivors: namesOf('survivors'), away: namesOf('away'), lost: namesOf('lost') };
+  const inState = (state: DataState) => members.filter((m) => dataStateOf(o, m) === state);
+  const namesOf = (some: readonly ObservedMember[]) => some.map(({ name }) => name);
+  const damaged = inState('damaged').map((m) => ({ name: m.name, file: damagedFileOf(m) ?? '' }));
+  const unwritable = namesOf(inState('intact').filter(hasUnwritableVolume));
+  return {
+    survivors: namesOf(inState('intact')),
+    away: namesOf(inState('away')),
+    lost: namesOf(inState('lost')),
+    ...(damaged.length > 0 && { damaged }),
+    ...(unwritable.length > 0 && { unwritable }),
+  };
 }
 
-/**
- * Whether the data of a member can be read after a loss of quorum (`survivors`), is unavailable (`away`), or is `lost`.
- */
-function dataStateOf(o: Observed, m: ObservedMember): keyof SurvivingData {
+/** The state of a member's data after a loss of quorum. `away`: it cannot be read now, but can come back. */
+type DataState = 'intact' | 'away' | 'lost' | 'damaged';
+
+function dataStateOf(o: Observed, m: ObservedMember): DataState {
   if (possiblyRuns(o, m)) return 'away';
   if (dataLossReason(o, m) !== undefined) return m.volumeLeft === undefined ? 'lost' : 'away';
-  return isVolumeReadable(o, m) ? 'survivors' : 'away';
+  if (!isVolumeReadable(o, m)) return 'away';
+  return isDamaged(m) ? 'damaged' : 'intact';
 }
 
 /**
@@ -126,11 +130,11 @@ export function possiblyRuns({ nodes }: Observed, { pod, answer }: ObservedMembe
 }
 
 /**
- * Whether a Pod can mount the member's volume: its node works, and its PVC is not being deleted. Such a PVC disappears
- * with its Pod, and its data too.
+ * Whether a Pod can mount the member's volume: its node and its storage work, and its PVC is not being deleted. Such a
+ * PVC disappears with its Pod, and its data too.
  */
 const isVolumeReadable = (o: Observed, m: ObservedMember): boolean =>
-  m.claim?.deleting === false && m.pod?.node !== undefined && !isOnDeadNode(o, m);
+  m.claim?.deleting === false && m.pod?.node !== undefined && !isOnDeadNode(o, m) && !hasUnreadableVolume(m);
 
 /** The survivors of a recovery whose PVCs still have their volumes. */
 export const usableSurvivors = (
@@ -162,6 +166,10 @@ export function survivorOf(
   return isTooShort ? (deleted ?? longest) : longest;
 }
 
+/** Whether a recovery can use only the database file of this old member, because its WAL is damaged. */
+export const hasDatabaseOnly = ({ members, retained }: Pick<Observed, 'members' | 'retained'>, member = ''): boolean =>
+  [...members, ...retained].some(({ name, latch }) => name === member && notedDamageOf(latch) === 'WAL');
+
 /** Compares two raft log positions: first the term, then the index, as members do in an election. */
 const compareLogPositions = (
   [term = 0, index = 0]: readonly number[],
@@ -177,7 +185,9 @@ export function hasTooFewSurvivors(
   { retained }: Observed,
   { survivors = [], minSurvivors = 0 }: Partial<BootstrapStatus>,
 ): boolean {
-  const unreadable = retained.filter(({ latch }) => latch.lastEntry === noLogEntry).map(({ name }) => name);
+  const unreadable = retained
+    .filter(({ latch }) => latch.lastEntry === noLogEntry || notedDamageOf(latch) !== undefined)
+    .map(({ name }) => name);
   return survivors.filter((name) => !unreadable.includes(name)).length < minSurvivors;
 }
 

@@ -12,11 +12,11 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isCrashLooping, lastCrashOf } from './crashes.ts';
 import { listedDataLossReason, mayHavePod } from './data.ts';
+import { isDamaged, isRemounted } from './disk-faults.ts';
 import { isBlamedOnSpec, isQuorumDown, specFailsToStart } from './down.ts';
 import { latchedVersion, hasStarted } from './identity.ts';
-import { isHealthy, isOnDeadNode, isVoter } from './members.ts';
+import { awaitsLeader, isHealthy, isOnDeadNode, isVoter } from './members.ts';
 import { isBehindSpec, isOutdated } from './outdated.ts';
-import { awaitsLeader } from './survivor.ts';
 import { authTokenOf, pinnedAuthToken, withAuthToken } from './token-type.ts';
 import { specProblems } from './wanted.ts';
 
@@ -46,11 +46,14 @@ export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) =
 const isBack = (m: ObservedMember): boolean => isHealthy(m) && m.pod?.deleting === false && m.pod.changing !== true;
 
 /**
- * Whether a canary member is down for another cause than the new spec: it lost its node or its volume, or the cluster
- * became smaller. That says nothing about the spec.
+ * Whether a canary member is down for another cause than the new spec: it lost its node or its volume, the cluster
+ * became smaller, or it is removed after a disk fault. That says nothing about the spec.
  */
 const hasOtherCause = (o: Observed, m: ObservedMember): boolean =>
-  isOnDeadNode(o, m) || listedDataLossReason(o, m) !== undefined || m.latch.removed === 'Scaled';
+  isOnDeadNode(o, m) ||
+  listedDataLossReason(o, m) !== undefined ||
+  m.latch.removed === 'Scaled' ||
+  (m.latch.removed !== undefined && (isDamaged(m) || isRemounted(m)));
 
 /**
  * Whether the canary runs with the new spec, and has no quorum while others crash with the old one. It cannot become

@@ -4,50 +4,45 @@
 // Why a Pod of its own: docs/decisions/0023-restores.md
 import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { ReplayOptions, ReplayTarget } from '../../../agent/protocol/replay-task.ts';
-import {
-  identitiesFolder,
-  survivorFolder,
-  type FetchTask,
-  type FinishRestoreTask,
-  type AgentTask,
-} from '../../../agent/protocol/task.ts';
+import { identitiesFolder, type FetchTask, type FinishRestoreTask } from '../../../agent/protocol/task.ts';
 import type { Destination } from '../../../crd/schema/destination.ts';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import { defaultRevisionJump } from '../../../crd/helpers/recovery.ts';
 import type { Restore } from '../../../crd/schema/restore.ts';
 import { replayPrepareCommand, replayCommand } from '../../../etcd/replay.ts';
-import {
-  resolvesPeerURL,
-  forceNewClusterCommand,
-  snapshotRestoreCommand,
-  type RestoreCommand,
-  supportsRevisionJump,
-} from '../../../etcd/restore.ts';
+import { resolvesPeerURL, snapshotRestoreCommand, supportsRevisionJump } from '../../../etcd/restore.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { agentContainerOf, storeMountsOf, secretMount, type AgentProgram } from '../../agent-pod/container.ts';
+import { storeMountsOf, secretMount, type AgentProgram } from '../../agent-pod/container.ts';
 import { buildAgentPod } from '../../agent-pod/pod.ts';
 import { isAddedVolume } from './additions.ts';
-import { dataPath, quotaOf, volumePath } from './arguments.ts';
-import { desiredContainer, dataVolumeName, type ContainerInput } from './container.ts';
+import { dataPath, quotaOf } from './arguments.ts';
 import { restoreAppName, restorePodName } from './names.ts';
 import { agentSpecOf, memberPodSpec } from './pod.ts';
+import {
+  dataVolumeMount,
+  etcdContainerOf,
+  etcdSidecar,
+  restoreAgentContainer,
+  restoreFolderOf,
+  sidecarEtcdName,
+  sidecarFolderOf,
+  type RestoreContainerInput,
+} from './restore-containers.ts';
+import {
+  databaseFileContainer,
+  logReaderContainer,
+  survivorContainers,
+  survivorVolume,
+  type ReadLogOptions,
+} from './survivor-containers.ts';
 import { wantedTLS } from './tls.ts';
 import { ownerReferences } from './user-fields.ts';
 
 /** The names of a restore Pod's containers that run one after another, in their order. */
 export const restoreContainerNames = ['fetch', 'copy', 'save', 'prepare', 'replay', 'restore', 'finish'] as const;
-
-/**
- * The container name of the temporary etcd in a restore Pod. It runs on an old member's cloned data, or on the base
- * snapshot of a replay.
- */
-export const sidecarEtcdName = 'etcd';
-
-/** The name of the only container of the Pod that reads the last raft log entry of an old member. */
-export const logReaderContainerName = 'read';
 
 /** Where a snapshot is stored, and the ServiceAccount that can read it. */
 export interface SnapshotLocation extends Pick<FetchTask, 'manifest' | 'cluster' | 'file'> {
@@ -75,6 +70,8 @@ export type RestoreTerms = Pick<ReplayOptions, 'orLess' | 'askedTime' | 'fromBac
 interface SurvivorRestoreInput {
   /** The old member that has the data. */
   readonly survivor: string;
+  /** Its WAL is damaged, so only its database file is restored. */
+  readonly isDatabaseOnly?: boolean;
   /** If the data stands for the newest point in time of a history. */
   readonly restore?: Restore;
 }
@@ -123,10 +120,10 @@ const peerHostAlias = ({ version, peerURL }: RestorePodInput): Pick<Raw<V1PodSpe
  * The Pod that reads the last raft log entry of a survivor. If several are left, the one with the longest log has most.
  * The volume is only read.
  */
-export function desiredLogReaderPod(input: RestoreContainerInput, isCopy = false): Pod {
+export function desiredLogReaderPod(input: RestoreContainerInput, options: ReadLogOptions = {}): Pod {
   const specWith = (program: AgentProgram): Raw<V1PodSpec> => ({
     ...placedAsMember(input),
-    containers: [logReaderContainer({ ...input, program }, isCopy)],
+    containers: [logReaderContainer({ ...input, program }, options)],
   });
   return buildRestorePod(input, hash(specWith(placeholderProgram)), specWith(input.program));
 }
@@ -209,7 +206,7 @@ interface RestoreDataSource {
 
 /** The containers and volumes of a restore Pod that takes a snapshot from the PVC of a surviving member. */
 const survivorDataSource = (input: RestoreContainerInput & SurvivorRestoreInput): RestoreDataSource => ({
-  containers: survivorContainers(input),
+  containers: input.isDatabaseOnly === true ? [databaseFileContainer(input)] : survivorContainers(input),
   volumes: [survivorVolume(input.survivor)],
 });
 
@@ -292,7 +289,7 @@ function replayContainers(
  * to replay a continuous backup.
  */
 const hasSidecarEtcd = (input: RestorePodInput): boolean =>
-  'survivor' in input || recoveryTargetOf(input.restore) !== undefined;
+  'survivor' in input ? input.isDatabaseOnly !== true : recoveryTargetOf(input.restore) !== undefined;
 
 /**
  * Whether the operator can get into restored data that has authentication on. With client certificates, the operator is
@@ -348,104 +345,4 @@ function finishContainer(input: RestorePodInput): Raw<V1Container> {
     withoutUndefined<FinishRestoreTask>({ kind: 'Finish', ...volume, auth, ...rest }),
     [dataVolumeMount],
   );
-}
-
-/** The agent container that reads the last raft log entry from the volume of a surviving member. */
-const logReaderContainer = (input: RestoreContainerInput, isCopy: boolean): Raw<V1Container> =>
-  restoreAgentContainer(
-    input,
-    logReaderContainerName,
-    { kind: 'ReadLog', from: survivorDataPath, ...(isCopy && { isCopy }) },
-    [{ ...survivorMount, name: dataVolumeMount.name }],
-  );
-
-// The containers that every restore needs, wherever the data comes from.
-
-/** What every container of a restore Pod is built from. */
-export interface RestoreContainerInput extends ContainerInput {
-  /** The cluster token. Each choice of first members has another one. */
-  readonly token: string;
-  readonly program: AgentProgram;
-}
-
-/** The mount of the new member's data volume in the containers of a restore Pod. */
-export const dataVolumeMount: V1VolumeMount = { name: dataVolumeName, mountPath: volumePath };
-
-/** The working folder of this restore, on the volume of the member. */
-export const restoreFolderOf = ({ token }: Pick<RestoreContainerInput, 'token'>): string =>
-  `${volumePath}/restore-${token}`;
-
-/** A container of a restore Pod that runs one task of the operator's agent. */
-export const restoreAgentContainer = (
-  { program, spec }: RestoreContainerInput,
-  name: string,
-  task: AgentTask,
-  mounts: readonly V1VolumeMount[],
-): Raw<V1Container> => agentContainerOf({ name, program, spec, task, mounts });
-
-/**
- * A container of a restore Pod that runs a program of the etcd image. With the resources of the member, so that the
- * member finds room on the same node.
- */
-export function etcdContainerOf(
-  input: RestoreContainerInput,
-  name: string,
-  { program, args, variables }: Omit<RestoreCommand, 'program'> & { readonly program: string },
-): Raw<V1Container> {
-  const { image, imagePullPolicy, resources, securityContext, terminationMessagePolicy } = desiredContainer(input);
-  return withoutUndefined<Raw<V1Container>>({
-    name,
-    image,
-    imagePullPolicy,
-    command: [`/usr/local/bin/${program}`],
-    args: [...args],
-    env: Object.entries(variables).map(([key, value]) => ({ name: key, value })),
-    resources,
-    securityContext,
-    terminationMessagePolicy,
-    volumeMounts: [dataVolumeMount],
-  });
-}
-
-/** etcd as a native sidecar: with this restart policy, the next container does not wait for it to end. */
-const etcdSidecar = (input: RestoreContainerInput, command: Omit<RestoreCommand, 'program'>): Raw<V1Container> => ({
-  ...etcdContainerOf(input, sidecarEtcdName, { program: 'etcd', ...command }),
-  restartPolicy: 'Always',
-});
-
-// How a new member gets the data of an old one, after the cluster has lost its quorum: an agent copies the data, etcd
-// starts alone on the copy, and an agent saves a snapshot of it. The old volume is mounted read-only.
-
-/** The path of a surviving member's data directory, in the Pod that recovers from a loss of quorum. */
-const survivorDataPath = dataPath.replace(volumePath, survivorFolder);
-
-/** The read-only mount of a surviving member's volume, in the Pod that recovers from a loss of quorum. */
-const survivorMount: Raw<V1VolumeMount> = { name: 'survivor', mountPath: survivorFolder, readOnly: true };
-
-/**
- * The Pod volume for the PVC of a member that survived a loss of quorum. Not read-only for the node: a file system that
- * was not unmounted cannot be mounted then.
- */
-const survivorVolume = (member: string): Raw<V1Volume> => ({
-  name: survivorMount.name,
-  persistentVolumeClaim: { claimName: member },
-});
-
-/** The folder on which the temporary etcd sidecar of a restore Pod runs. */
-const sidecarFolderOf = ({ token }: Pick<RestoreContainerInput, 'token'>): string => `${volumePath}/copy-${token}`;
-
-/**
- * The containers that turn the data of a surviving member into a snapshot: copy it, start etcd alone on it, and save.
- */
-function survivorContainers(input: RestoreContainerInput): readonly Raw<V1Container>[] {
-  const volume = { folder: restoreFolderOf(input), dataDir: dataPath };
-  const copy = sidecarFolderOf(input);
-  return [
-    restoreAgentContainer(input, 'copy', { kind: 'Copy', ...volume, from: survivorDataPath, copy }, [
-      dataVolumeMount,
-      survivorMount,
-    ]),
-    etcdSidecar(input, forceNewClusterCommand({ name: input.member, copy })),
-    restoreAgentContainer(input, 'save', { kind: 'Save', ...volume, copy }, [dataVolumeMount]),
-  ];
 }

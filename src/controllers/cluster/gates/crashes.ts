@@ -2,19 +2,25 @@
 import { lastCrashOf } from '../assess/crashes.ts';
 import { isInMemory } from '../assess/medium.ts';
 import { formatMemberNames } from '../assess/members.ts';
-import type { ContainerEnd, EndCause } from '../observed/container.ts';
+import type { ContainerEnd } from '../observed/container.ts';
+import type { EndCause } from '../observed/crash-log.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { kubectl, usageCommand } from './commands.ts';
+import { remountAdvice } from './disk-faults.ts';
 
-/** The crashes that an edit of the spec cures, in the order in which the status prefers them. */
+/** The crashes whose cure is known, in the order in which the status prefers them. */
 const curableCrashes: readonly { cause: EndCause; what: string; advise: typeof logAdvice }[] = [
   { cause: 'OutOfMemory', what: 'ran out of memory (OOMKilled)', advise: memoryAdvice },
   { cause: 'DiskFull', what: 'crashed with a full volume', advise: spaceAdvice },
   { cause: 'WALRepairFailed', what: 'cannot repair its WAL, probably for lack of space,', advise: spaceAdvice },
+  { cause: 'IOError', what: 'crashed with I/O errors of its volume', advise: mountAdvice },
+  { cause: 'ReadOnly', what: 'crashed with a read-only volume', advise: mountAdvice },
+  { cause: 'WALDamaged', what: 'reported a damaged WAL', advise: damageAdvice },
+  { cause: 'DatabaseDamaged', what: 'reported a damaged database', advise: damageAdvice },
 ];
 
-/** Whether an edit of the spec is known to cure this crash. */
+/** Whether the cure of this crash is known. */
 export const isCurable = (crash: ContainerEnd | undefined): boolean =>
   curableCrashes.some(({ cause }) => cause === crash?.cause);
 
@@ -49,6 +55,15 @@ function memoryAdvice(o: Observed, m: ObservedMember): string {
 /** The advice for a full volume. */
 function spaceAdvice(o: Observed, m: ObservedMember): string {
   return mustKeepPod(o, m) ? logAdvice(o, m) : 'Raise `spec.storage.size`, or free space on the volume.';
+}
+
+function mountAdvice(o: Observed, m: ObservedMember): string {
+  return remountAdvice(o, o.members) ?? logAdvice(o, m);
+}
+
+/** Until a second start proves the damage, the operator offers nothing that gives up data. */
+function damageAdvice(_: Observed, m: ObservedMember): string {
+  return `Delete nothing. If the next start of ${m.name} fails in the same way, the status says how to go on.`;
 }
 
 /** The advice for a crash of unknown cause. */

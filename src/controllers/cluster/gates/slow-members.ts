@@ -1,6 +1,5 @@
 // What the status says about members that run, but do not answer the operator. Pure.
-import { formatMemberNames, isSlow, reachableAnswerOf } from '../assess/members.ts';
-import { awaitsLeader } from '../assess/survivor.ts';
+import { awaitsLeader, formatMemberNames, isSlow, reachableAnswerOf } from '../assess/members.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { kubectl } from './commands.ts';

@@ -278,12 +278,12 @@ export async function observeRestore(
   const [program, source, best] = await Promise.all([
     resolveAgentProgram(kube, agents),
     restore && findSource(kube, cluster, restore, now),
-    status && isAllDataLost(status) ? findLastResort(kube, { ...cluster, status }, now) : undefined,
+    status && isQuorumLost(status) ? findLastResort(kube, { ...cluster, status }, now) : undefined,
   ]);
   return withoutUndefined<RestoreSource>({ program, ...source, ...best });
 }
 
-/** Finds the snapshot to restore when no member has data. */
+/** Finds the snapshot to restore if no member has data, or none starts again. */
 function findLastResort(
   kube: Kube,
   cluster: EtcdCluster & { readonly status: EtcdClusterStatus },
@@ -322,18 +322,17 @@ function lastResortSource(
   };
 }
 
-/** Whether no member has data left. With storage in memory, the status does not say whose data is left. */
-const isAllDataLost = ({ quorumLoss, plan }: NonNullable<EtcdCluster['status']>): boolean =>
-  quorumLoss === undefined ? plan?.reason === 'QuorumLost' : quorumLoss.survivors.length + quorumLoss.away.length === 0;
+/** Whether the status reports a loss of quorum. With storage in memory, it does not say whose data is left. */
+const isQuorumLost = ({ quorumLoss, plan }: NonNullable<EtcdCluster['status']>): boolean =>
+  quorumLoss !== undefined || plan?.reason === 'QuorumLost';
 
 /**
  * Whether the status says that quorum is lost, or being recovered. A restore then needs only the agent, because the
  * data comes from an old member, unless no data is left.
  */
 const isWithoutQuorum = (status: EtcdCluster['status']): boolean =>
-  status?.quorumLoss !== undefined ||
-  status?.plan?.reason === 'QuorumLost' ||
-  (status?.clusterID === undefined && status?.bootstrap?.survivors !== undefined);
+  status !== undefined &&
+  (isQuorumLost(status) || (status.clusterID === undefined && status.bootstrap?.survivors !== undefined));
 
 /** The in-place restore in progress, else the first restore of a cluster that has not started. */
 function pendingRestoreOf(cluster: EtcdCluster): Restore | undefined {

@@ -1,5 +1,6 @@
 // The latch: notes about a member on its PVC (with storage in memory: on its Pod). The notes outlive Pods and
 // operators. Pure.
+import { damagedFiles, type DamagedFile } from '../../../crd/helpers/recovery.ts';
 import { annotations } from '../../../crd/labels.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
 
@@ -35,6 +36,13 @@ export interface Latch {
    * `Differs`: etcd's check at boot, or the operator, found other data than other members have. `Same`: no longer true.
    */
   readonly data?: string;
+  /**
+   * `WAL` or `Database`: two starts of etcd have found this file damaged. After only one, a space and the time of that
+   * crash follow. Empty once etcd has started again.
+   */
+  readonly damage?: string;
+  /** UID of the Pod that the operator has replaced because its mount had failed. Empty once the member is healthy. */
+  readonly failedMount?: string;
   /** ID of the last container that was compared, or needed no comparison. At first possibly the UID of its Pod. */
   readonly checkedContainer?: string;
   /** RFC 3339: when the operator last defragmented the database while the member ran. */
@@ -103,6 +111,10 @@ export const isQuarantined = ({ removed }: Latch): boolean => removed === 'Corru
  */
 export const hasSuspectData = ({ data }: Latch): boolean => data === 'Differs';
 
+/** The file that repeated starts of the member have found damaged. */
+export const notedDamageOf = ({ damage }: Latch): DamagedFile | undefined =>
+  damagedFiles.find((file) => file === damage);
+
 /**
  * Whether this removal reason is one with which the operator removes a voter. Until etcd has done that, the member
  * still votes.
@@ -125,6 +137,8 @@ const latchKeys = [
   'peerTLS',
   'clientTLS',
   'data',
+  'damage',
+  'failedMount',
   'checkedContainer',
   'defragmented',
   'degraded',

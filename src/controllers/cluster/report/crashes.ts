@@ -1,5 +1,6 @@
 // The warning about members that crash. Between two crashes they are healthy, and nothing else shows them. Pure.
 import { hasCrashedAfterRestart, isCrashLooping, lastCrashOf } from '../assess/crashes.ts';
+import { isDamaged } from '../assess/disk-faults.ts';
 import { isFormerMember } from '../assess/identity.ts';
 import { explainCrashes } from '../gates/crashes.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -9,17 +10,19 @@ import type { Warning } from './warning.ts';
 /** How long the status warns of a crash. */
 const warningMs = 3_600_000;
 
-/** Warns of crash loops, and of recent crashes that are likely to repeat. */
+/** Warns of crash loops, and of recent crashes that are likely to repeat. The plan reports damaged members. */
 export function crashWarning(o: Observed): Warning | undefined {
-  const members = o.members.filter((m) => (isCrashLooping(o, m) || canCrashAgain(o, m)) && !isFormerMember(o, m));
+  const members = o.members.filter(
+    (m) => (isCrashLooping(o, m) || canCrashAgain(o, m)) && !isFormerMember(o, m) && !isDamaged(m),
+  );
   const crashes = explainCrashes(o, members);
   return crashes && { reason: 'MemberCrashed', message: crashes.cause, action: crashes.action };
 }
 
-/** Whether etcd has crashed lately: at its present memory limit, or after a restart for an unknown cause. */
+/** Whether etcd has crashed lately: at its present memory limit, or after a restart, unless its volume was full. */
 function canCrashAgain({ now }: Observed, m: ObservedMember): boolean {
   const { cause, at = 0 } = { ...lastCrashOf(m) };
   if (now - at >= warningMs) return false;
-  if (cause === undefined) return hasCrashedAfterRestart(m);
-  return cause === 'OutOfMemory' && at > (m.pod?.resources?.resized?.at ?? 0);
+  if (cause === 'OutOfMemory') return at > (m.pod?.resources?.resized?.at ?? 0);
+  return cause !== 'DiskFull' && cause !== 'WALRepairFailed' && hasCrashedAfterRestart(m);
 }

@@ -8,7 +8,10 @@ import type { EtcdClusterStatus } from '../../../crd/schema/status.ts';
  */
 export function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus {
   const older = structuredClone(status);
-  const { plan, bootstrap, restore, recoveries = [] } = older;
+  const { plan, bootstrap, restore, recoveries = [], quorumLoss } = older;
+  quorumLoss?.lost.push(...(quorumLoss.damaged ?? []).map(({ name }) => name));
+  deleteFields([quorumLoss], 'damaged');
+  deleteFields(quorumLoss?.survivors ?? [], 'unwritable');
   deleteFields([older], 'externalEndpoints', 'nodePort', 'grownSize', 'networkPolicy');
   deleteFields([older], 'highestRaftIndex', 'highestRevision', 'revisionFromClock', 'originalUID');
   deleteFields([older], 'nodeFailuresTolerated', 'zoneFailuresTolerated', 'rebalance');

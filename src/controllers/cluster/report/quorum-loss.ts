@@ -11,7 +11,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { latchedClusterID } from '../assess/identity.ts';
 import { isInMemory } from '../assess/medium.ts';
 import { reachableAnswerOf, presumedVoters } from '../assess/members.ts';
-import { dataLeft, hasNewWrites, hasTooFewSurvivors, survivorOf } from '../assess/survivor.ts';
+import { dataLeft, hasDatabaseOnly, hasNewWrites, hasTooFewSurvivors, survivorOf } from '../assess/survivor.ts';
 import { isHibernated } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
 import { quorumRule } from '../rules/quorum/quorum.ts';
@@ -25,17 +25,25 @@ export function quorumLossStatusOf(o: Observed): QuorumLossStatus | undefined {
   const voters = presumedVoters(o);
   if (voters.length > 0 && voters.every((m) => isInMemory(o, m))) return undefined;
   const before = o.cluster.status?.quorumLoss;
-  const { survivors, ...others } = dataLeft(o);
-  const now = withoutUndefined<Omit<QuorumLossStatus, 'sinceTime'>>({
-    survivors: survivors.map((name) => survivorStatusOf(o, name)),
-    away: [...others.away],
-    lost: [...others.lost],
-    leaderless: others.leaderless,
-    oldPVC: others.oldPVC,
-  });
+  const now = memberListsOf(o);
   const isSame =
     before !== undefined && deepEqual(quorumLossMemberNames(before), quorumLossMemberNames(now)) && !hasNewWrites(o);
   return { ...now, sinceTime: isSame ? before.sinceTime : rfc3339(o.now) };
+}
+
+function memberListsOf(o: Observed): Omit<QuorumLossStatus, 'sinceTime'> {
+  const { survivors, unwritable = [], away, lost, damaged, leaderless, oldPVC } = dataLeft(o);
+  return withoutUndefined<Omit<QuorumLossStatus, 'sinceTime'>>({
+    survivors: survivors.map((name) => ({
+      ...survivorStatusOf(o, name),
+      ...(unwritable.includes(name) && { unwritable: true }),
+    })),
+    away: [...away],
+    lost: [...lost],
+    damaged: damaged && [...damaged],
+    leaderless,
+    oldPVC,
+  });
 }
 
 /** An entry of `status.quorumLoss.survivors`: a member that still has data, with its last raft index. */
@@ -54,11 +62,11 @@ function survivorStatusOf(o: Observed, name: string): SurvivorStatus {
   });
 }
 
-/** The names of the surviving, unavailable and lost members in `status.quorumLoss`, to compare two of them. */
-const quorumLossMemberNames = ({ survivors, away, lost }: Omit<QuorumLossStatus, 'sinceTime'>) => [
+/** The names in `status.quorumLoss`, to compare two of them. Under an older CRD, damaged members are among the lost. */
+const quorumLossMemberNames = ({ survivors, away, lost, damaged = [] }: Omit<QuorumLossStatus, 'sinceTime'>) => [
   survivors.map(({ name }) => name),
   away,
-  lost,
+  [...lost, ...damaged.map(({ name }) => name)],
 ];
 
 /** `status.recoveries`. The last recovery gets its result when the first new member runs. */
@@ -83,7 +91,7 @@ function recoverySourceOf(
   return {
     ...(survivor && { survivor }),
     ...(index && { lastIndex: Number(index) }),
-    ...(hasTooFewSurvivors(o, { ...bootstrap }) && { possiblyIncomplete: true }),
+    ...((hasTooFewSurvivors(o, { ...bootstrap }) || hasDatabaseOnly(o, survivor)) && { possiblyIncomplete: true }),
   };
 }
 

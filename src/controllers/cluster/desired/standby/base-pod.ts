@@ -12,11 +12,9 @@ import {
   dataVolumeMount,
   etcdContainerOf,
   restoreFolderOf,
-  placeholderProgram,
-  placedAsMember,
-  buildRestorePod,
   type RestoreContainerInput,
-} from '../restore-pod.ts';
+} from '../restore-containers.ts';
+import { placeholderProgram, placedAsMember, buildRestorePod } from '../restore-pod.ts';
 
 /** What the Pod is built from that restores the base snapshot of the source to a standby member. */
 export interface BasePodInput extends RestoreContainerInput {

@@ -5,6 +5,7 @@ import { volumeBytesWithoutWAL, roundUpVolumeSize } from '../../../../etcd/argum
 import { formatExactBytes, wholeQuantity } from '../../../../values/quantity.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { hasFullVolume } from '../../assess/disk-faults.ts';
 import { reachableAnswerOf, formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { dataLeft } from '../../assess/survivor.ts';
 import { targetTLS } from '../../assess/tls.ts';
@@ -24,13 +25,17 @@ import { act, type RuleVerdict } from '../rule.ts';
 /** The members and retained PVCs whose data the cluster can recover from. Suspect data is the last choice. */
 function recoverySourcesOf(o: Observed, decision: RecoveryDecision): readonly RecoverySource[] {
   const names = recoveryCandidates(dataLeft(o), decision);
-  const found = [...o.members.map(toRecoverySource), ...o.retained].filter(({ name }) => names.includes(name));
+  const all = [...o.members.map(toRecoverySource), ...o.retained];
+  const found = names.flatMap((name) => all.filter((each) => each.name === name));
   const right = found.filter(({ latch }) => !hasSuspectData(latch));
   return right.length > 0 ? right : found;
 }
 
 /** A member, or what is left of one: the PVC that an earlier recovery has copied. */
-type RecoverySource = Pick<RetainedObject, 'name' | 'latch' | 'capacity'> & { readonly dbSize?: number };
+type RecoverySource = Pick<RetainedObject, 'name' | 'latch' | 'capacity'> & {
+  readonly dbSize?: number;
+  readonly isFull?: boolean;
+};
 
 /** Describes a member as a possible source of data for a recovery from quorum loss. */
 const toRecoverySource = (m: ObservedMember): RecoverySource =>
@@ -39,6 +44,7 @@ const toRecoverySource = (m: ObservedMember): RecoverySource =>
     latch: m.latch,
     capacity: m.claim?.capacity,
     dbSize: reachableAnswerOf(m)?.dbSize,
+    isFull: hasFullVolume(m),
   });
 
 /**
@@ -86,15 +92,16 @@ export function recoveryBootstrap(o: Observed, survivors: readonly RecoverySourc
 }
 
 /**
- * The size of the new volume, never smaller than an old one. It holds the copy of the database, a snapshot of the copy,
+ * The size of the new volume, never smaller than an old one. It holds the copy of database and WAL, a snapshot of the copy,
  * and the new database at once.
  */
 function recoveryVolumeSize({ cluster: { spec } }: Observed, survivors: readonly RecoverySource[]): string {
   const { size } = spec.storage;
   const wanted = wholeQuantity(size) ?? 0;
-  const needed = survivors.map(({ capacity = wanted, dbSize = quotaOf(spec) ?? 0 }) =>
-    Math.max(capacity, roundUpVolumeSize(3 * dbSize + capacity - volumeBytesWithoutWAL(capacity))),
-  );
+  const needed = survivors.map(({ capacity = wanted, dbSize = quotaOf(spec) ?? 0, isFull }) => {
+    const copy = isFull === true ? capacity : dbSize + capacity - volumeBytesWithoutWAL(capacity);
+    return Math.max(capacity, roundUpVolumeSize(copy + 2 * dbSize));
+  });
   const largest = Math.max(...needed);
   return largest > wanted ? formatExactBytes(largest) : size;
 }

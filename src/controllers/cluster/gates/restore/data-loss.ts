@@ -1,14 +1,17 @@
 // The status texts after a quorum has lost its data: what is lost, what is left, and how to recover. Pure.
 import { etcdSnapshots, group } from '../../../../crd/kinds.ts';
-import type { SurvivingData } from '../../../../crd/helpers/recovery.ts';
+import { membersWithDatabaseOnly, recoveryCandidates, type SurvivingData } from '../../../../crd/helpers/recovery.ts';
 import { printableJSON } from '../../../../values/printable.ts';
 import { formatList, formatShortList } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
+import { isCrashLooping, lastCrashOf } from '../../assess/crashes.ts';
 import { losslessReturnAdvice } from '../../assess/dead-nodes.ts';
+import { isDamaged } from '../../assess/disk-faults.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
-import { claimOfAbandonedRecovery } from '../../assess/survivor.ts';
+import { claimOfAbandonedRecovery, dataLeft, possiblyRuns } from '../../assess/survivor.ts';
 import { kubectl, clusterResourceRef, listBackupsCommand } from '../commands.ts';
+import { describeDamage, remountAdvice } from '../disk-faults.ts';
 import {
   autoRecoveryDueAt,
   advisedRestore,
@@ -22,14 +25,15 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
 /**
- * Says which members have lost their data, and which only their PVC. A volume can exist without its PVC, for example if
- * its class keeps volumes.
+ * Says which members have damaged files, which have lost their data, and which only their PVC. A volume can exist
+ * without its PVC, for example if its class keeps volumes.
  */
 export function describeLostData(members: readonly ObservedMember[]): string {
   if (members.length === 0) return 'no member is left';
   const onVolume = members.filter(({ volumeLeft }) => volumeLeft !== undefined);
-  const others = members.filter((m) => !onVolume.includes(m));
+  const others = members.filter((m) => !onVolume.includes(m) && !isDamaged(m));
   const causes = [
+    ...describeDamage(members),
     ...(others.length === 0 ? [] : [`the data of ${formatMemberNames(others)} is lost`]),
     ...(onVolume.length === 0 ? [] : [`${formatMemberNames(onVolume)} lost the PVC, but not the volume`]),
   ];
@@ -41,12 +45,12 @@ const inMemorySurvivors = (o: Observed): readonly ObservedMember[] =>
   presumedVoters(o).filter((m) => isInMemory(o, m) && m.answer.reachable);
 
 /** Says which members still have data after a quorum loss, and up to which log index. */
-export function describeSurvivingData(o: Observed, { survivors }: SurvivingData): string {
+export function describeSurvivingData(o: Observed, left: SurvivingData): string {
   const { cluster, members } = o;
   const inMemory = inMemorySurvivors(o);
   if (inMemory.length > 0) return `${formatMemberNames(inMemory)} still has data in memory, until its Pod ends.`;
   const known = cluster.status?.quorumLoss?.survivors;
-  const all = survivors.map((name) => {
+  const all = left.survivors.map((name) => {
     const { answer, latch = {} } = members.find((m) => m.name === name) ?? {};
     const index = answer?.reachable === true ? answer.raftIndex : known?.find((m) => m.name === name)?.lastIndex;
     const notes = [
@@ -55,8 +59,18 @@ export function describeSurvivingData(o: Observed, { survivors }: SurvivingData)
     ];
     return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
   });
-  if (all.length === 0) return describeRemainingData(o);
+  if (all.length === 0) return describeDamagedData(left) ?? describeRemainingData(o);
   return `Data is left on ${formatShortList(all, 2)}. Later writes are lost if only other members had them.`;
+}
+
+/** What is left, and what a recovery or a restore loses, if no member is intact. Undefined if none is damaged. */
+function describeDamagedData(left: SurvivingData): string | undefined {
+  const files = membersWithDatabaseOnly(left);
+  if (files.length > 0)
+    return `The database file of ${formatShortList(files, 2)} is left. It lacks writes that only a WAL had: usually those of the last second.`;
+  return left.damaged && left.oldPVC === undefined
+    ? 'No member has usable data. A restore loses the writes after its backup.'
+    : undefined;
 }
 
 /**
@@ -159,9 +173,10 @@ function snapshotRestoreAdvice(o: Observed, due: number | undefined): string {
 
 /** The advice to start empty. The data of a snapshot can outlive its EtcdSnapshot. */
 function recreateAdvice(o: Observed, remove: string): string {
+  const again = `create it again${o.members.some(isDamaged) ? ' with `bootstrap.retainedClaims: Ignore`' : ''}: ${remove}`;
   return o.cluster.spec.backup?.destination === undefined
-    ? `Delete the cluster and create it again: ${remove}.`
-    : `The store can still have a snapshot: ${listBackupsCommand(o)}. If not, delete the cluster and create it again: ${remove}.`;
+    ? `Delete the cluster and ${again}.`
+    : `The store can still have a snapshot: ${listBackupsCommand(o)}. If not, delete the cluster and ${again}.`;
 }
 
 /** The sentence on when the operator recovers from a quorum loss by itself. Empty if it never does. */
@@ -170,10 +185,39 @@ const autoRecoveryMessage = (due: number | undefined): string =>
 
 /** Tells the user to bring unavailable members back, with a command for the case that they never return. */
 function absentMembersAdvice(o: Observed, left: SurvivingData): string {
-  const command = recoverQuorumCommand(o, left, { givenUp: left.away });
+  const command = commandWithout(o, left, left.away);
   const away = o.members.filter(({ name }) => left.away.includes(name));
-  const first = losslessReturnAdvice(o, away) ?? `Bring ${formatShortList(left.away)} back.`;
+  const first = losslessReturnAdvice(o, away) ?? remountAdvice(o, away) ?? `Bring ${formatShortList(left.away)} back.`;
   return command === undefined
     ? first
-    : `${first} Only if that is impossible, continue without their data: run ${command}.`;
+    : `${first} Only if that is impossible, continue without their data: ${command}.`;
+}
+
+/**
+ * The end of a sentence with the command for going on without these members: a recovery, or else a restore. A restore
+ * cannot give up a member that possibly runs, and would wait for its Pod.
+ */
+function commandWithout(o: Observed, left: SurvivingData, givenUp: readonly string[]): string | undefined {
+  const canRestore = o.restoreAsked === undefined && !o.members.some((m) => possiblyRuns(o, m));
+  const recovery = recoverQuorumCommand(o, left, { givenUp });
+  if (recoveryCandidates(left, { givenUp }).length > 0) return recovery && `run ${recovery}`;
+  const restore = canRestore ? restoreLastSnapshotCommand(o) : undefined;
+  return restore && `go back to the last backup with ${restore}`;
+}
+
+/**
+ * The way out if members with intact data do not come back: without those that are away or crash for an unknown cause,
+ * or with a copy of volumes that are full or read-only. Undefined if there is none.
+ */
+export function lastResortAdvice(o: Observed): string | undefined {
+  const left = dataLeft(o);
+  const crashing = o.members.filter((m) => isCrashLooping(o, m) && lastCrashOf(m)?.cause === undefined);
+  const givenUp = [...left.away, ...left.survivors.filter((name) => crashing.some((m) => m.name === name))];
+  if (givenUp.length === 0) {
+    const copy = recoverQuorumCommand(o, left);
+    return copy && `If that is impossible, continue with a copy of the data: ${copy}.`;
+  }
+  const command = commandWithout(o, left, givenUp);
+  const verb = givenUp.length === 1 ? 'comes' : 'come';
+  return command && `Only if ${formatShortList(givenUp)} never ${verb} back, ${command}.`;
 }

@@ -6,7 +6,7 @@ import { rfc3339 } from '../../../../values/time.ts';
 import { durationMs } from '../../../../values/duration.ts';
 import { backupSizeThatGrows } from '../../assess/growth.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { survivorOf } from '../../assess/survivor.ts';
+import { hasDatabaseOnly, survivorOf } from '../../assess/survivor.ts';
 import { specForMember } from '../../assess/volumes.ts';
 import type { RestorePodInput, RestoreTerms } from '../../desired/restore-pod.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -47,7 +47,13 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
   const survivor = survivorOf(o, record);
   // After a loss of quorum, the list already has this recovery.
   if (survivor !== undefined)
-    return { ...input, survivor, ...(restore && { restore }), replaced: Math.max(0, replaced - 1) };
+    return {
+      ...input,
+      survivor,
+      isDatabaseOnly: hasDatabaseOnly(o, survivor),
+      ...(restore && { restore }),
+      replaced: Math.max(0, replaced - 1),
+    };
   return (
     location && restore && { ...input, restore, location, terms: restoreTermsOf(o), lineage: lineageOf(o, restore) }
   );

@@ -6,6 +6,7 @@ import { operationNoteFor, type OperationNote } from '../../../../crd/helpers/op
 import {
   isLaterOutage,
   overlookedSurvivors,
+  quorumSizeOf,
   recoveryObstacle,
   type SurvivingData,
   type RecoveryRequest,
@@ -15,7 +16,10 @@ import { durationMs } from '../../../../values/duration.ts';
 import { deepEqual } from '../../../../values/deep-equal.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { isPastStartup } from '../../assess/crashes.ts';
+import { isDamaged, reportedDamageOf } from '../../assess/disk-faults.ts';
 import { presumedVoters } from '../../assess/members.ts';
+import { hasSameSpec } from '../../assess/outdated.ts';
 import { dataLeft, hasNewWrites, isLeaderless } from '../../assess/survivor.ts';
 import { acceptedTasks } from '../../assess/wanted.ts';
 import { hasSuspectData } from '../../observed/latch.ts';
@@ -70,10 +74,31 @@ export function autoRecoveryDueAt(o: Observed): number | undefined {
 
 /**
  * Whether only a person may start the quorum recovery: just a learner or no member is left, running members find no
- * leader, or the data is suspect.
+ * leader, a quorum has its data, or the data is suspect or damaged.
  */
 const needsManualRecovery = (o: Observed): boolean =>
-  o.members.length === 0 || isOnlyLearnerLeft(o) || isLeaderless(o) || isSurvivorDataSuspect(o);
+  o.members.length === 0 ||
+  isOnlyLearnerLeft(o) ||
+  isLeaderless(o) ||
+  hasQuorumOfSurvivors(dataLeft(o)) ||
+  isSurvivorDataSuspect(o) ||
+  isDamageInDoubt(o);
+
+/** Whether a quorum is left, although perhaps on volumes that are full or read-only. */
+const hasQuorumOfSurvivors = (left: SurvivingData): boolean => left.survivors.length >= quorumSizeOf(left);
+
+/**
+ * Whether a policy must not give up the damaged members. Each has to crash on its files now, while an intact voter runs
+ * with the same Pod spec: so neither a change of the spec nor a repair by hand is overlooked.
+ */
+function isDamageInDoubt(o: Observed): boolean {
+  const voters = presumedVoters(o);
+  const { survivors } = dataLeft(o);
+  const intact = voters.filter((m) => survivors.includes(m.name) && isPastStartup(m));
+  return voters.some(
+    (m) => isDamaged(m) && (reportedDamageOf(m) === undefined || !intact.some((other) => hasSameSpec(other, m))),
+  );
+}
 
 /** Whether the data of a survivor is possibly corrupt. The right data can be in a shorter log than the wrong data. */
 const isSurvivorDataSuspect = (o: Observed): boolean =>

@@ -3,8 +3,9 @@ import { annotations } from '../../../../crd/labels.ts';
 import type { Pod } from '../../../../kube/objects.ts';
 import { diskLossReason } from '../../assess/data.ts';
 import { clusterName, isRecovering } from '../../assess/identity.ts';
-import { noLogEntry } from '../../assess/survivor.ts';
+import { hasDatabaseOnly, noLogEntry } from '../../assess/survivor.ts';
 import { desiredLogReaderPod } from '../../desired/restore-pod.ts';
+import { type ReadLogOptions } from '../../desired/survivor-containers.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
@@ -59,6 +60,11 @@ export function logReadingPod(o: Observed, { token, version }: Bootstrap, m: Obs
   const program = o.restore?.program;
   const { cluster, settings } = o;
   const input = { cluster: clusterName(o), spec: cluster.spec, settings, member: m.name, version, token };
+  return program && desiredLogReaderPod({ ...input, program }, readOptionsOf(o, m));
+}
+
+function readOptionsOf(o: Observed, m: ObservedMember): ReadLogOptions {
   // Copies are read before the recovery begins. No membership list says which of them were voters.
-  return program && desiredLogReaderPod({ ...input, program }, !isRecovering(o));
+  if (!isRecovering(o)) return { isCopy: true };
+  return hasDatabaseOnly(o, m.name) ? { isDatabaseOnly: true } : {};
 }

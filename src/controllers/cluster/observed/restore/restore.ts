@@ -30,12 +30,9 @@ import {
   type AgentWait,
 } from '../../../agent-pod/state.ts';
 import { restrictionsOf, violationOfRestore } from '../../../../crd/helpers/destination-policy.ts';
-import {
-  sidecarEtcdName,
-  logReaderContainerName,
-  restoreContainerNames,
-  type SnapshotLocation,
-} from '../../desired/restore-pod.ts';
+import { sidecarEtcdName } from '../../desired/restore-containers.ts';
+import { logReaderContainerName } from '../../desired/survivor-containers.ts';
+import { restoreContainerNames, type SnapshotLocation } from '../../desired/restore-pod.ts';
 import {
   hasEnded,
   lacksImage,
@@ -43,6 +40,7 @@ import {
   oneShotContainerProblem,
   repeatedCrashTimeOf,
 } from '../container.ts';
+import { endCauseOf } from '../crash-log.ts';
 import { restoreToNewestPoint, repeatInitialRestore } from './last-recovery-target.ts';
 import type { OpenOperationTask } from '../operation.ts';
 import { snapshotProblemOf, type SnapshotProblem } from '../snapshots.ts';
@@ -349,10 +347,17 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
     reason: failure?.reason,
     databaseBytes: failure?.databaseBytes,
     endedAt: hasFailed ? finishedAtOf(pod) : undefined,
+    ...restoreToolCrashOf(pod),
     ...cloneCrashOf(pod),
     ...memoryFailureOf(pod, failure),
   });
 }
+
+/** `SnapshotDamaged` if etcd's restore tool has crashed on the pages of the file. */
+const restoreToolCrashOf = (pod: Pod): Partial<RestorePodFacts> =>
+  endCauseOf(containerStateByName(pod, 'restore').terminated?.message) === 'DatabaseDamaged'
+    ? { reason: 'SnapshotDamaged' }
+    : {};
 
 /**
  * Sets `exited` if all containers of a restore Pod have terminated. A sidecar can start again, so a Pod with one never

@@ -43,6 +43,7 @@ import { isRestartRequested, formatRestartRequester, formatRestartReason } from 
 import { downTimer, hasTimerLasted, unhealthyTimer } from '../../assess/timers.ts';
 import { formatChangedFields, trialOf } from '../../assess/trial.ts';
 import { detailedMemberProblem } from '../../assess/member-problems.ts';
+import { replaceFaultyMemberAdvice } from '../../gates/disk-faults.ts';
 import { downgradeTo, nextVersionOf } from '../../assess/upgrade-path.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { transferLeadershipBefore } from '../../gates/leader-transfer.ts';
@@ -189,11 +190,10 @@ function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerd
     (m) => !isOutdated(o, m) && (specFailsToStart(o, m) || describeVersionMismatch(o, m) !== undefined),
   );
   if (stuck.length > 0)
-    return stalled(
-      'RolloutStalled',
-      `The rollout has stopped at ${formatUnreadyMembers(o, stuck)}.`,
-      revertSpecAdvice(o, behind),
-    );
+    return stalled('RolloutStalled', `The rollout has stopped at ${formatUnreadyMembers(o, stuck)}.`, {
+      ...revertSpecAdvice(o, behind),
+      ...withoutUndefined({ action: replaceFaultyMemberAdvice(o, stuck) }),
+    });
   // The EtcdOperation reports how many members have restarted for it.
   const all = voterCount(o);
   const progress = behind.some((m) => isBehindSpec(o, m))

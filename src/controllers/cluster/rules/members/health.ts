@@ -25,6 +25,7 @@ import {
 import { isDefragmenting } from '../../assess/space.ts';
 import { formatChangedFields } from '../../assess/trial.ts';
 import { isDiskFull, formatMembersNotInState } from '../../assess/member-problems.ts';
+import { replaceFaultyMemberAdvice } from '../../gates/disk-faults.ts';
 import { replacementDueAt, departureOf } from '../../gates/leaving.ts';
 import { wait, waitUntil, type Held, type Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -90,7 +91,8 @@ function outlookOf(o: Observed, unhealthy: readonly ObservedMember[]): Pick<Held
   });
   const full = unhealthy.filter(isDiskFull);
   const grow = full.length === 0 ? [] : [`Raise storage.size: the volume of ${formatMemberNames(full)} is full.`];
-  const action = [...grow, ...all.flatMap((each) => each.action ?? [])].join(' ');
+  const action =
+    replaceFaultyMemberAdvice(o, unhealthy) ?? [...grow, ...all.flatMap((each) => each.action ?? [])].join(' ');
   return { next: all.map(({ next }) => next).join(' '), ...(action === '' ? {} : { action }) };
 }
 

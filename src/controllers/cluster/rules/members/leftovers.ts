@@ -1,6 +1,7 @@
 // Cleans up after removed members: first deletes the Pod, the ticket and the Service, then the PVC.
 import { formatList } from '../../../../values/sentence.ts';
 import { mayHavePod } from '../../assess/data.ts';
+import { isDamaged } from '../../assess/disk-faults.ts';
 import { clusterName, hasStarted, isRemoved } from '../../assess/identity.ts';
 import { healthyVoters } from '../../assess/members.ts';
 import { deadNodeAdvice } from '../../assess/dead-nodes.ts';
@@ -116,9 +117,9 @@ const immediateDeletionMessages: Readonly<Partial<Record<RemovalReason, string>>
   NeverVoted: 'No write depends on the data of a learner, and storage.retention.whenReplaced is Delete',
 };
 
-/** Whether the retention policy deletes the PVC. Only ever the same PVC and volume that the member ran on. */
+/** Whether the retention policy deletes the PVC. Only ever the PVC and volume that the member ran on, and none with a fault that a person can examine. */
 function isClaimToBeDeleted(o: Observed, m: ObservedMember): boolean {
-  if (isForeignClaim(m) || isUnrecovered(m)) return false;
+  if (isForeignClaim(m) || isUnrecovered(m) || isDamaged(m)) return false;
   const { whenScaled, whenReplaced } = o.cluster.spec.storage.retention;
   const { removed } = m.latch;
   if (removed === 'Scaled') return whenScaled === 'Delete';

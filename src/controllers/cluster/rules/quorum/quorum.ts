@@ -3,21 +3,27 @@
 import { annotations } from '../../../../crd/labels.ts';
 import { availableConditionOf } from '../../../../crd/helpers/recovery.ts';
 import { quorumSize as quorumOf } from '../../../../etcd/quorum.ts';
-import { formatShortList } from '../../../../values/sentence.ts';
 import { isCrashLooping, lastCrashOf, unresolvedCrashOf } from '../../assess/crashes.ts';
 import { mayHavePod, dataLossReason } from '../../assess/data.ts';
 import { losslessReturnAdvice } from '../../assess/dead-nodes.ts';
+import { awaitsRemount, hasLastingDiskFault, isDamaged } from '../../assess/disk-faults.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
-import { isOnDeadNode, formatMemberNames, presumedVoters } from '../../assess/members.ts';
+import { awaitsLeader, isOnDeadNode, formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { isBlocked, isNewMemberOverdue } from '../../assess/new-members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
-import { awaitsLeader, dataLeft, isLeaderless } from '../../assess/survivor.ts';
+import { dataLeft, isLeaderless } from '../../assess/survivor.ts';
 import { formatDetailedMemberProblems } from '../../assess/member-problems.ts';
 import { hasTimerLasted, refusingTimer } from '../../assess/timers.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { explainCrashes, isCurable } from '../../gates/crashes.ts';
-import { dataLossAdvice, describeLostData, describeSurvivingData } from '../../gates/restore/data-loss.ts';
+import { describeDamage, remountAdvice } from '../../gates/disk-faults.ts';
+import {
+  dataLossAdvice,
+  describeLostData,
+  describeSurvivingData,
+  lastResortAdvice,
+} from '../../gates/restore/data-loss.ts';
 import { recoverQuorumCommand } from '../../gates/restore/quorum-loss.ts';
 import { stalled, wait, type Held, type Rule } from '../../gates/rule.ts';
 import { stallOnTLSFailure } from '../../gates/tls.ts';
@@ -89,9 +95,9 @@ function describeQuorumCondition({ voters, needed }: QuorumCount): string {
 const formatMemberCount = (count: number, { length }: readonly ObservedMember[]): string =>
   `${String(count)} of ${String(length)} members`;
 
-/** Stalls if so many members have lost their data that the others are no quorum, even if all of them run. */
+/** Stalls if the data of so many members is lost or damaged that the others are no quorum, even if all of them run. */
 function stallOnDataLoss(o: Observed, { voters, needed }: QuorumCount): Held | undefined {
-  const lost = voters.filter((m) => dataLossReason(o, m) !== undefined);
+  const lost = voters.filter((m) => dataLossReason(o, m) !== undefined || isDamaged(m));
   if (voters.length - lost.length >= needed) return undefined;
   const left = dataLeft(o);
   return stalled('QuorumLost', `The cluster accepts no writes: quorum is lost, because ${describeLostData(lost)}.`, {
@@ -159,7 +165,7 @@ const isReportedRunning = (o: Observed, m: ObservedMember): boolean =>
 
 /** Stalls if a quorum needs members in a crash loop. Their starts are no progress. */
 function stallOnCrashLoop(o: Observed, count: QuorumCount): Held | undefined {
-  const looping = count.voters.filter((m) => isCrashLooping(o, m));
+  const looping = count.voters.filter((m) => isCrashLooping(o, m) && !isDamaged(m));
   const others = count.voters.filter(
     (m) => !looping.includes(m) && (m.answer.reachable || isReportedRunning(o, m) || isStarting(o, m)),
   );
@@ -204,13 +210,15 @@ function crashAdvice(o: Observed, { voters }: QuorumCount): string | undefined {
 /** Whether the member's Pod is about to be created or scheduled, or has not run for long enough to answer. */
 function isStarting(o: Observed, m: ObservedMember): boolean {
   if (m.pod === undefined) return mayHavePod(o, m);
-  if (isOnDeadNode(o, m)) return false;
+  if (isOnDeadNode(o, m) || hasLastingDiskFault(m)) return false;
   const { deleting, containersReady, container } = m.pod;
   if (container.state === 'pending') return !isNewMemberOverdue(o, m);
   if (deleting || container.state === 'awaitsTicket') return true;
-  const isRefused = !m.answer.reachable && m.answer.refused === true && !awaitsLeader(m);
-  return container.state === 'running' && (!containersReady || isRefused);
+  return container.state === 'running' && (!containersReady || refusesConnections(m));
 }
+
+const refusesConnections = (m: ObservedMember): boolean =>
+  !m.answer.reachable && m.answer.refused === true && !awaitsLeader(m);
 
 /** Waits if a quorum runs without a leader. An election takes about a second, and is no reason for an alarm. */
 function waitForElection(o: Observed, { voters, needed }: QuorumCount): Held | undefined {
@@ -270,11 +278,14 @@ function adoptDepartingClaimAdvice(o: Observed): string | undefined {
 function stallOnQuorumLoss(o: Observed, count: QuorumCount): Held {
   const { voters } = count;
   const down = voters.filter((m) => !m.answer.reachable);
+  const state = down.every(awaitsRemount) ? 'wait for their failed volumes' : 'do not answer';
   const who =
     down.length === 1
       ? formatDetailedMemberProblems(o, down)
-      : `${formatMemberCount(down.length, voters)} do not answer: ${formatMemberNames(down)}`;
-  const known = [losslessReturnAdvice(o, down), crashAdvice(o, count)].filter((each) => each !== undefined);
+      : `${formatMemberCount(down.length, voters)} ${state}: ${formatMemberNames(down)}`;
+  const known = [losslessReturnAdvice(o, down), crashAdvice(o, count) ?? remountAdvice(o, down)].filter(
+    (each) => each !== undefined,
+  );
   const advice = known.join(' ') || 'Fix what keeps members down: `status.members` says what.';
   return quorumLost(o, count, `${who}.`, advice);
 }
@@ -282,17 +293,11 @@ function stallOnQuorumLoss(o: Observed, count: QuorumCount): Held {
 /** The stall for members that are down, and still have their data. */
 function quorumLost(o: Observed, count: QuorumCount, cause: string, advice: string): Held {
   const inMemory = count.voters.some((m) => isInMemory(o, m));
-  return stalled('QuorumLost', `The cluster accepts no writes: quorum is lost. ${cause}`, {
+  const damage = describeDamage(count.voters).map((clause) => `Also, ${clause}.`);
+  const otherwise = inMemory ? 'Delete no Pod: the data is in its memory.' : lastResortAdvice(o);
+  return stalled('QuorumLost', ['The cluster accepts no writes: quorum is lost.', cause, ...damage].join(' '), {
     next: `${describeQuorumCondition(count)} The operator deletes nothing.`,
-    action: `${advice}${inMemory ? ' Delete no Pod: the data is in its memory.' : giveUpMembersAdvice(o)}`,
+    action: otherwise === undefined ? advice : `${advice} ${otherwise}`,
     ...lacksQuorum,
   });
-}
-
-/** The advice to recover without the unavailable members, if that is possible. */
-function giveUpMembersAdvice(o: Observed): string {
-  const left = dataLeft(o);
-  const command = left.away.length === 0 ? undefined : recoverQuorumCommand(o, left, { givenUp: left.away });
-  const verb = left.away.length === 1 ? 'comes' : 'come';
-  return command === undefined ? '' : ` Only if ${formatShortList(left.away)} never ${verb} back, run ${command}.`;
 }

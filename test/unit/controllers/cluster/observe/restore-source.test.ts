@@ -131,7 +131,8 @@ describe('the operator reads snapshots after a loss of quorum', () => {
   test.each<[string, Partial<EtcdClusterStatus>, RestoreSource['lastResort']]>([
     ['if no member has data', { plan, quorumLoss: { ...away, survivors: [], away: [] } }, 'None'],
     ['if the data was in memory', { plan }, 'None'],
-    ['but not while a member has data', { plan, quorumLoss: { ...away, survivors: [], away: ['shop-a'] } }, undefined],
+    ['if a member possibly never returns', { plan, quorumLoss: { ...away, survivors: [], away: ['shop-a'] } }, 'None'],
+    ['but not before', {}, undefined],
   ])('%s', async (_, status, expected) => {
     const { kube } = new TestEnv();
     const object = { metadata: at, spec: exampleSpec(), status: { observedGeneration: 1, clusterID: 'c1', ...status } };

@@ -42,7 +42,7 @@ const fatal = (msg: string, error: string): Exit => ({
 });
 const diskFull = fatal('failed to save Raft hard state and entries', 'no space left on device');
 const tornWAL = fatal('failed to repair WAL', 'unexpected EOF');
-const ioError = fatal('failed to open WAL', 'input/output error');
+const otherError = fatal('failed to open WAL', 'permission denied');
 const asked = { limits: { memory: '384Mi' } };
 
 /** A container after a crash: it waits for its restart, does not listen yet, or passes its probes. */
@@ -179,7 +179,7 @@ test.each<[string, Observed, string, string]>([
   ['full volumes have torn the WAL', beforeEdit(crashed('starts', { exit: tornWAL })), 'space', 'spec.storage.size'],
   [
     'the cause is unknown',
-    beforeEdit(crashed('starts', { exit: ioError })),
+    beforeEdit(crashed('starts', { exit: otherError })),
     'restarts: 9',
     'logs shop-aaaaa --previous',
   ],
@@ -231,7 +231,7 @@ describe('a member that is healthy again', () => {
   test.each([
     ['one OOM kill', { restartCount: 1 }, /OOMKilled.*restarts: 1.*limits\.memory/],
     ['three OOM kills', { restartCount: 3 }, /OOMKilled.*restarts: 3.*limits\.memory/],
-    ['other repeated crashes', { exit: ioError }, /restarts: 3.*--previous/],
+    ['other repeated crashes', { exit: otherError }, /restarts: 3.*--previous/],
   ])('has a warning after %s', (_, crashes, text) => {
     const o = withThird(crashed('ready', crashes));
     expect(warningEvents(o)).toMatchObject([{ reason: 'MemberCrashed', message: expect.stringMatching(text) }]);
@@ -240,7 +240,7 @@ describe('a member that is healthy again', () => {
 
   test.each([
     ['an hour', crashed('ready', { secondsAgo: 3_600 })],
-    ['one other crash', crashed('ready', { exit: ioError, restartCount: 1 })],
+    ['one other crash', crashed('ready', { exit: otherError, restartCount: 1 })],
     ['a full volume', crashed('ready', { exit: diskFull })],
     ['a resize', both(crashed('ready'), pod({ resources: { asked, resized: { at: now, container: 'container-c' } } }))],
   ])('has no warning after %s', (_, is) => {
