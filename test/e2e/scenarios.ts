@@ -17,6 +17,7 @@ import { create } from './create.ts';
 import { databaseFull, databaseTooSmall } from './database-full.ts';
 import { degraded } from './degraded.ts';
 import { deleted, namespaceDeleted } from './delete.ts';
+import { diskOutages } from './disk-outages.ts';
 import { drained, drainedAmidGrowth } from './drain.ts';
 import { falseAlarms } from './false-alarms.ts';
 import { helmUmbrella } from './helm-umbrella.ts';
@@ -239,6 +240,7 @@ export const scenarios: readonly Scenario[] = [
   nodeLost,
   historyNodes,
   powerCut,
+  diskOutages,
   wipedDisk,
   wrongData,
   ipv6,
