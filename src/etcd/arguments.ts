@@ -11,6 +11,13 @@ import {
   type TLSOptions,
 } from './tls-arguments.ts';
 import { isVersionAtLeast, minorOf, minors, type Minor } from './versions.ts';
+import {
+  maxDefaultSnapshotCount,
+  maxDefaultWALFiles,
+  snapshotCountForVolume,
+  walFilesForVolume,
+  walReserveBytes,
+} from './wal.ts';
 
 export const clientPort = 2379;
 export const peerPort = 2380;
@@ -26,7 +33,9 @@ export interface EtcdOptions {
     readonly period?: string;
     readonly revisions?: number;
   };
-  /** Default: 10,000, or 1,000 with `leadsTo37`. */
+  /** The size of the volume, which limits the defaults of `snapshot-count` and `max-wals`. Default: no limit. */
+  readonly volumeBytes?: number;
+  /** Default: what fits the volume, and at most 1,000 with `leadsTo37`. */
   readonly snapshotCount?: number;
   /** A member of 3.6 that is on its way to 3.7 must write a raft snapshot soon. */
   readonly leadsTo37?: boolean;
@@ -94,6 +103,7 @@ export function etcdArguments(member: MemberArguments): EtcdArguments {
   const variables = toEtcdVariables({
     ...corruptionCheckOptions(options, checkFlagsByMinor[minor]),
     ...snapshotCountOptions(minor, options),
+    ...('max-wals' in args ? {} : maxWALsOptions(options)),
     ...bootstrapDefragOptions(member.version, options),
     ...((member.tls?.peer ?? 'Off') === 'Off' ? {} : skipPeerSANCheckOptions(member.version)),
     ...renamed,
@@ -139,8 +149,8 @@ export const maxQuotaBytes = 8 * 1024 * MiB; // etcd warns above 8 GiB: a larger
 
 /**
  * The backend quota for a volume of this size. The volume must hold two copies of the database: a defragmentation, or a
- * snapshot from the leader, writes a second file. The rest is for the WAL (five files of 64 MiB, and the next one). A
- * tenth stays free for the file system, and because the last write can exceed the quota.
+ * snapshot from the leader, writes a second file. The rest is for the WAL. A tenth stays free for the file system, and
+ * because the last write can exceed the quota.
  */
 export function quotaForVolume(volumeBytes: number): number {
   const quota = Math.min(maxQuotaBytes, volumeBytesWithoutWAL(volumeBytes) * 0.45);
@@ -160,8 +170,7 @@ export function roundUpVolumeSize(bytes: number): number {
 }
 
 /** The space of a volume that remains after the reserve for the WAL. */
-export const volumeBytesWithoutWAL = (volumeBytes: number): number =>
-  volumeBytes - Math.min(512 * MiB, volumeBytes / 4);
+export const volumeBytesWithoutWAL = (volumeBytes: number): number => volumeBytes - walReserveBytes(volumeBytes);
 
 /** The flags that are specific to one member: its name, data directory and URLs. */
 function identityFlags(member: MemberArguments): FlagValues {
@@ -244,17 +253,23 @@ const corruptionCheckOptions = (
 };
 
 /**
- * The operator's default for etcd's flag `snapshot-count`, unless the spec sets one: 10,000 before 3.6, and 1,000 on a
- * 3.6 that leads to 3.7. Before 3.6 etcd's own is 100,000, and a member skips the corruption check at boot until its
- * first raft snapshot.
+ * The operator's default for etcd's flag `snapshot-count`, unless the spec sets one or etcd has the same. Before 3.6
+ * etcd's own is 100,000, and a member skips the corruption check at boot until its first raft snapshot.
  */
 function snapshotCountOptions(
   minor: Minor,
-  { snapshotCount, leadsTo37 }: EtcdOptions,
+  { snapshotCount, leadsTo37, volumeBytes = Infinity }: EtcdOptions,
 ): Readonly<Record<string, string>> {
   if (snapshotCount !== undefined) return {};
-  if (minor === '3.4' || minor === '3.5') return { 'snapshot-count': '10000' };
-  return minor === '3.6' && leadsTo37 === true ? { 'snapshot-count': '1000' } : {};
+  const count = Math.min(snapshotCountForVolume(volumeBytes), minor === '3.6' && leadsTo37 === true ? 1000 : Infinity);
+  const isDefault = count === maxDefaultSnapshotCount && minor !== '3.4' && minor !== '3.5';
+  return isDefault ? {} : { 'snapshot-count': String(count) };
+}
+
+/** The operator's default for etcd's flag `max-wals`, on a volume that is too small for etcd's own. */
+function maxWALsOptions({ volumeBytes = Infinity }: EtcdOptions): Readonly<Record<string, string>> {
+  const files = walFilesForVolume(volumeBytes);
+  return files === maxDefaultWALFiles ? {} : { 'max-wals': String(files) };
 }
 
 /** The etcd flag that makes a member defragment at its start, if that frees at least this many megabytes. */

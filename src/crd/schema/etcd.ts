@@ -108,7 +108,7 @@ export const etcdSettingsSchema = object(
     autoCompaction: autoCompactionSchema,
     snapshotCount: Type.Optional(
       integer(
-        'Number of changes after which a member writes a raft snapshot, from 10 to 1000000. Default: 10000, or 1000 for members of 3.6 during an upgrade to 3.7.',
+        'Number of changes after which a member writes a raft snapshot, from 10 to 1000000. Until then, all these changes stay in the WAL on its volume. Default: one for each 2Mi of storage.size, from 100 to 10000, and at most 1000 for members of 3.6 during an upgrade to 3.7.',
         { minimum: 10, maximum: 1000000 },
       ),
     ),

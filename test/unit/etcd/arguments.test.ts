@@ -74,6 +74,23 @@ describe('etcdArguments', () => {
     expect(start('3.6.16', { checkAtBoot: false, leadsTo37: true, snapshotCount: 500 }).variables).toEqual({});
   });
 
+  test.each([
+    [0.125, '100', '1'],
+    [1, '512', '2'],
+    [2, '1024', undefined],
+    [8, '4096', undefined],
+  ])('a volume of %s Gi gets snapshot-count %s and max-wals %s', (gibibytes, count, files) => {
+    for (const version of versions) {
+      const { variables } = start(version, { checkAtBoot: false, volumeBytes: gibibytes * 2 ** 30 });
+      expect([variables['ETCD_SNAPSHOT_COUNT'], variables['ETCD_MAX_WALS']]).toEqual([count, files]);
+    }
+  });
+
+  test.each(['max-wals', '--max-wals', 'MAX_WALS'])('%s of the user is never a variable too', (name) => {
+    const options = { checkAtBoot: false, volumeBytes: 2 ** 30, snapshotCount: 500, extraArgs: { [name]: '9' } };
+    expect(start('3.6.16', options).variables).toEqual({});
+  });
+
   test('are the same in every minor', () => {
     for (const version of versions) expect(args(version)).toEqual(args('3.6.16'));
     expect(args('3.6.16')).toEqual(expect.arrayContaining(['--logger=zap']));

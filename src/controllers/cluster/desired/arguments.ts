@@ -98,6 +98,7 @@ function etcdOptions(spec: EtcdClusterSpec): EtcdOptions {
   const { etcd, storage, integrity } = spec;
   return withoutUndefined<EtcdOptions>({
     quotaBytes: quotaOf({ etcd, storage }),
+    volumeBytes: wholeQuantity(storage.size),
     autoCompaction: etcd.autoCompaction,
     snapshotCount: etcd.snapshotCount,
     heartbeatInterval: parseOptionalDurationMs(etcd.heartbeatInterval),

@@ -236,7 +236,7 @@ function forceRaftSnapshots(
   const leader = leaderOf(o);
   if (leader === undefined) return waitForVersionChange(path, 'the cluster has no leader');
   const after = reachableAnswerOf(leader)?.raftIndex ?? 0;
-  const enough = Math.max(...unproven.map((m) => snapshotCountOf(o, m)));
+  const enough = Math.max(minEntriesPerStep, ...unproven.map((m) => snapshotCountOf(o, m)));
   const entries: Step = {
     kind: 'WriteEntries',
     member: leader.name,
@@ -255,6 +255,9 @@ function forceRaftSnapshots(
  * take.
  */
 const maxEntriesPerStep = 5_000;
+
+/** The fewest: a running process can still have a higher `snapshot-count` than its ticket. */
+const minEntriesPerStep = 1_000;
 
 /**
  * Invalidates the recorded raft snapshots before a change to a version below 3.6. A member of 3.5 writes to the log of

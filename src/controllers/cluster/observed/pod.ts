@@ -33,6 +33,8 @@ export interface PodFacts {
   readonly letsOperatorIn?: true;
   /** The value of `--auth-token`. */
   readonly authToken?: string;
+  /** Which of `snapshot-count` and `max-wals` the Pod has as arguments. Absent: none. */
+  readonly walFlags?: readonly string[];
   readonly inQuorum: boolean;
   /** When the operator closed the readiness gate for a defragmentation; milliseconds since the epoch. */
   readonly withdrawnAt?: number;
@@ -97,6 +99,7 @@ export function podFacts(pod: Pod): PodFacts {
     resources: resourceFacts(pod),
     ...operatorMetadataFacts(pod),
     ...clientAuthFacts(pod),
+    walFlags: walFlagsOf(pod),
     ...unreservedMetadata(pod),
     ...podAddressAndNode(pod),
   });
@@ -154,14 +157,26 @@ function operatorMetadataFacts(pod: Pod) {
  * Extracts from a member's Pod its `--auth-token` setting, and whether it serves https without requiring client
  * certificates, or requires them only to let the operator in.
  */
-function clientAuthFacts({ metadata, spec }: Pod) {
-  const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
-  const has = (flag: string) => args.some((arg) => arg.startsWith(`--${flag}=`));
+function clientAuthFacts(pod: Pod) {
+  const { metadata } = pod;
+  const has = (flag: string) => hasFlag(pod, flag);
   return {
-    authToken: args.findLast((arg) => arg.startsWith('--auth-token='))?.replace('--auth-token=', ''),
+    authToken: etcdArgsOf(pod)
+      .findLast((arg) => arg.startsWith('--auth-token='))
+      ?.replace('--auth-token=', ''),
     withoutCertificates: has('cert-file') && !has('client-cert-auth') ? (true as const) : undefined,
     letsOperatorIn: metadata?.annotations?.[annotations.letsOperatorIn] === 'true' ? (true as const) : undefined,
   };
+}
+
+const etcdArgsOf = ({ spec }: Pod): readonly string[] =>
+  spec?.containers.find(({ name }) => name === etcdContainerName)?.args ?? [];
+
+const hasFlag = (pod: Pod, flag: string): boolean => etcdArgsOf(pod).some((arg) => arg.startsWith(`--${flag}=`));
+
+function walFlagsOf(pod: Pod): PodFacts['walFlags'] {
+  const flags = ['snapshot-count', 'max-wals'].filter((flag) => hasFlag(pod, flag));
+  return flags.length === 0 ? undefined : flags;
 }
 
 /** The ID of the etcd container, and whether its image is changing or was replaced. */

@@ -9,12 +9,14 @@ import {
 import { ticketKeys, type Ticket } from '../../../etcd/ticket.ts';
 import { skipPeerSANCheckOptions } from '../../../etcd/tls-arguments.ts';
 import { minorOf } from '../../../etcd/versions.ts';
+import { maxDefaultSnapshotCount } from '../../../etcd/wal.ts';
 import { configMapKind, type ConfigMap } from '../../../kube/objects.ts';
 import { isColdStart, lacksBootCheck, sparesPeersTheCheck, startNoteOf } from '../assess/starts.ts';
 import { clusterName, latchedVersion } from '../assess/identity.ts';
 import { observedMediumOf } from '../assess/medium.ts';
 import { withSpecOf } from '../assess/trial.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
+import { specForMember } from '../assess/volumes.ts';
 import { variablesBefore37, versionVariables } from '../desired/arguments.ts';
 import { ticketName } from '../desired/names.ts';
 import { ticketWithOptions, desiredVoidedTicket } from '../desired/ticket.ts';
@@ -66,19 +68,29 @@ type TicketOptions = NonNullable<Ticket['options']>;
 /**
  * The etcd settings for the member's ticket: those whose names differ between versions, for the version of this member.
  */
-export function ticketOptions(o: Observed, { name, latch }: ObservedMember): TicketOptions {
+export function ticketOptions(o: Observed, m: ObservedMember): TicketOptions {
+  const { name, latch } = m;
   const leadsTo37 = upgradePath(o)?.path.some((version) => minorOf(version) === '3.7') ?? false;
   const variables = leadsTo37 ? variablesBefore37 : versionVariables;
   const version = latch.version ?? latchedVersion(o) ?? '';
   const ofPeers = notedTLS(latch).peer === 'Off' ? {} : toEtcdVariables(skipPeerSANCheckOptions(version));
-  const { spec } = withSpecOf(o, name).cluster;
+  const spec = specForMember(withSpecOf(o, name), m);
   const tracing = ticketTracingVariables({ cluster: clusterName(o), spec, member: name, version });
-  return { ...variables(spec, version), ...ofPeers, ...tracing };
+  return { ...withoutFlagsOfPod(m, variables(spec, version)), ...ofPeers, ...tracing };
 }
 
-/** The number of log entries after which the member writes a raft snapshot. */
+/**
+ * etcd does not start with a variable for a flag that it also gets as an argument. A Pod keeps its arguments after the
+ * spec has dropped them, and the kubelet can restart its container at any time.
+ */
+function withoutFlagsOfPod({ pod }: ObservedMember, options: TicketOptions): TicketOptions {
+  const taken = toEtcdVariables(Object.fromEntries((pod?.walFlags ?? []).map((flag) => [flag, ''])));
+  return Object.fromEntries(Object.entries(options).filter(([name]) => !(name in taken)));
+}
+
+/** The number of log entries after which the member's next process writes a raft snapshot. */
 export const snapshotCountOf = ({ cluster }: Observed, { ticket }: ObservedMember): number =>
-  cluster.spec.etcd.snapshotCount ?? Number(ticket?.data['ETCD_SNAPSHOT_COUNT'] ?? 10_000);
+  cluster.spec.etcd.snapshotCount ?? Number(ticket?.data['ETCD_SNAPSHOT_COUNT'] ?? maxDefaultSnapshotCount);
 
 /**
  * The step that creates or replaces the member's ticket. The ticket notes the storage medium: without Pod and PVC,

@@ -88,7 +88,7 @@ describe('the ticket', () => {
         '3.5.35',
         {
           ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK: 'true',
-          ETCD_SNAPSHOT_COUNT: '10000',
+          ETCD_SNAPSHOT_COUNT: '4096',
           ETCD_EXPERIMENTAL_BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES: '345',
         },
       ],
@@ -96,6 +96,7 @@ describe('the ticket', () => {
         '3.6.16',
         {
           ETCD_FEATURE_GATES: 'InitialCorruptCheck=true',
+          ETCD_SNAPSHOT_COUNT: '4096',
           ETCD_BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES: '345',
         },
       ],
