@@ -83,6 +83,8 @@ export interface MemberMetrics {
   readonly clusterVersion?: string;
   /** Snapshots that this process has written (`etcd_debugging_snap_save_total_duration_seconds_count`). */
   readonly raftSnapshots?: number;
+  /** Bytes that this process has appended to its WAL (`etcd_disk_wal_write_bytes_total`). */
+  readonly walWrittenBytes?: number;
   /** The latest revision of the member. */
   readonly revision?: number;
   /** The member has deleted older values up to this revision. -1: none yet. */
