@@ -25,6 +25,7 @@ import { measureStandby } from './standby.ts';
 import type { LocalEnv } from './trial.ts';
 import { measureUsage } from './usage.ts';
 import { measureUsers } from './users.ts';
+import { measureWAL } from './wal.ts';
 
 /** The path of docs/benchmarks.md, into which a full run writes its figures. */
 const pageFile = join(checkout, 'docs/benchmarks.md');
@@ -84,7 +85,7 @@ async function measureRows(env: LocalEnv, options: BenchOptions, report: Report)
 /** How many times a benchmark runs; for `standby`, how many minutes. */
 function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): number {
   if (name === 'standby') return minutes;
-  return runs ?? (name === 'create' ? 7 : minRunsToWritePage);
+  return runs ?? (name === 'create' ? 7 : name === 'wal' ? 5 : minRunsToWritePage);
 }
 
 /** Runs one benchmark that takes no option but a count, and resolves to its figures. */
@@ -108,6 +109,8 @@ async function runBenchmark(
       return { amounts: await measureStandby(times, report) };
     case 'large':
       return { amounts: await measureLarge(times, report) };
+    case 'wal':
+      return { amounts: await measureWAL(times, report) };
     case 'check':
       return { amounts: await measureCheck(await env(), times, report) };
     case 'idle':

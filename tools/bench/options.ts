@@ -22,7 +22,16 @@ export const defaultBenchmarks = [
 ] as const;
 
 /** The names of all benchmarks, including those that take long, and so run only if they are named. */
-const allBenchmarks = ['release', ...defaultBenchmarks, 'standby', 'large', 'degraded', 'usage', 'lifecycle'] as const;
+const allBenchmarks = [
+  'release',
+  ...defaultBenchmarks,
+  'standby',
+  'large',
+  'degraded',
+  'usage',
+  'wal',
+  'lifecycle',
+] as const;
 
 /** The name of a benchmark. */
 export type Benchmark = (typeof allBenchmarks)[number];
