@@ -143,6 +143,8 @@ export const annotations = {
   medium: `${group}/medium`,
   /** On a Pod: the member asks for client certificates only until the operator has a password that etcd accepts. */
   letsOperatorIn: `${group}/lets-operator-in`,
+  /** On a Pod: the size of its data volume when the Pod was created, in bytes. */
+  volumeBytes: `${group}/volume-bytes`,
   /** On a Pod: a change makes the kubelet look at the Pod at once. */
   touched: `${group}/touched`,
   /**

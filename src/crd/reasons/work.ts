@@ -64,7 +64,7 @@ export const workReasons = {
     'RemovingEndedPod',
   ),
   RecreatingPods: work(
-    'Pods that do not run are replaced: the spec has changed since they were created.',
+    'Pods that do not run are replaced: the spec has changed since they were created, or their full volume has grown.',
     undefined,
     'RemakingPods',
   ),

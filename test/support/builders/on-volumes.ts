@@ -15,11 +15,15 @@ const parseBytes = (size: string): number => wholeQuantity(size) ?? 0;
 /** Fixture modifier: sets the StorageClass of the member's PVC. */
 const withStorageClass = (storageClassName: string): MemberModifier => claim({ storageClassName });
 
-/** Fixture modifier: the member's PVC has this size as both request and capacity, and this StorageClass. */
+/** Fixture modifier: the member's PVC has this StorageClass, and has had this size since before its Pod. */
 export const sized =
   (size: string, className = 'standard'): MemberModifier =>
   (m) =>
-    withStorageClass(className)(claim({ requested: parseBytes(size), capacity: parseBytes(size) })(m));
+    withStorageClass(className)(
+      claim({ requested: parseBytes(size), capacity: parseBytes(size) })(
+        m.pod === undefined ? m : pod({ volumeBytes: parseBytes(size) })(m),
+      ),
+    );
 
 /** Fixture modifier: the member's PVC requests this size, and its volume has not grown yet. */
 export const expandingTo = (size: string, growth?: ClaimFacts['growth']): MemberModifier =>

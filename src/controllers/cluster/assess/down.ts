@@ -8,6 +8,7 @@ import type { PodFacts } from '../observed/pod.ts';
 import { isDisconnected } from './connections.ts';
 import { isCrashLooping, isDownInCrashLoop } from './crashes.ts';
 import { exitedOnInconsistentData } from './data.ts';
+import { isForLackOfSpace } from './full-volume.ts';
 import {
   healthyVoters,
   isHealthy,
@@ -111,6 +112,8 @@ function isDisconnectedFromAll(o: Observed, m: ObservedMember): boolean {
 export function specNeverRan(o: Observed, m: ObservedMember): boolean {
   const { pod } = m;
   if (pod === undefined || exitedCleanly(pod)) return false;
+  // A volume that could not grow keeps its Pod on the old quota, which no other member has any more.
+  if (m.claim !== undefined && isForLackOfSpace(pod.container.end)) return false;
   if (pod.container.state === 'running' && !isDownInCrashLoop(o, m)) return false;
   return !healthyVoters(o).some((voter) => hasSameSpec(voter, m));
 }

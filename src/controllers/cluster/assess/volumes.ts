@@ -52,7 +52,7 @@ const withVolumeSize = memoizeByObjectAndKey((spec: EtcdClusterSpec, size: numbe
 });
 
 /** The volume size that a member's next Pod finds: the kubelet grows the file system before it starts a new Pod. */
-const nextSize = ({ capacity, requested = 0, growth }: ClaimFacts): number | undefined =>
+export const nextSize = ({ capacity, requested = 0, growth }: ClaimFacts): number | undefined =>
   capacity === undefined || growth?.fileSystemSince === undefined ? capacity : Math.max(capacity, requested);
 
 /** `spec.storage.size` in bytes. Zero if it is invalid. */

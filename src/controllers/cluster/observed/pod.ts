@@ -1,6 +1,7 @@
 // The Pod of a member. Pure.
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
 import { findPodCondition, type Pod } from '../../../kube/objects.ts';
+import { wholeQuantity } from '../../../values/quantity.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { etcdContainerName, hasReplacedImage, dataVolumeName } from '../desired/container.ts';
@@ -18,6 +19,8 @@ export interface PodFacts {
   readonly deleting: boolean;
   /** Where the data of the member is. Absent in dumps of older operators. */
   readonly medium?: 'Disk' | 'Memory';
+  /** The size of the data volume when the Pod was created. Absent on Pods of older operators. */
+  readonly volumeBytes?: number;
   readonly node?: string;
   /** Since when the scheduler finds no node for the Pod; milliseconds since the epoch. */
   readonly unschedulableSince?: number;
@@ -99,7 +102,7 @@ export function podFacts(pod: Pod): PodFacts {
     resources: resourceFacts(pod),
     ...operatorMetadataFacts(pod),
     ...clientAuthFacts(pod),
-    walFlags: walFlagsOf(pod),
+    ...storageFacts(pod),
     ...unreservedMetadata(pod),
     ...podAddressAndNode(pod),
   });
@@ -174,9 +177,12 @@ const etcdArgsOf = ({ spec }: Pod): readonly string[] =>
 
 const hasFlag = (pod: Pod, flag: string): boolean => etcdArgsOf(pod).some((arg) => arg.startsWith(`--${flag}=`));
 
-function walFlagsOf(pod: Pod): PodFacts['walFlags'] {
+function storageFacts(pod: Pod) {
   const flags = ['snapshot-count', 'max-wals'].filter((flag) => hasFlag(pod, flag));
-  return flags.length === 0 ? undefined : flags;
+  return {
+    volumeBytes: wholeQuantity(pod.metadata?.annotations?.[annotations.volumeBytes] ?? ''),
+    walFlags: flags.length === 0 ? undefined : flags,
+  };
 }
 
 /** The ID of the etcd container, and whether its image is changing or was replaced. */

@@ -9,7 +9,7 @@ import { mediumOfNewMembers } from '../assess/medium.ts';
 import { needsNewPod } from '../assess/outdated.ts';
 import { nextTLS, podTLS, targetTLS, tlsOfNewMember } from '../assess/tls.ts';
 import { withSpecOf } from '../assess/trial.ts';
-import { specForMember } from '../assess/volumes.ts';
+import { nextSize, specForMember } from '../assess/volumes.ts';
 import { desiredClaim } from '../desired/claim.ts';
 import { desiredImage } from '../desired/container.ts';
 import type { Role } from '../desired/names.ts';
@@ -17,6 +17,7 @@ import { memberPlacement, withPlacement, type Placement } from '../desired/place
 import { desiredPod, podHashesOf } from '../desired/pod.ts';
 import { latchOfTLS, notedTLS } from '../desired/tls.ts';
 import { grownSizeOf } from '../observed/grown-size.ts';
+import { bytesOf } from '../observed/grown-size.ts';
 import { latchAnnotations, type Latch } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -47,7 +48,9 @@ export function createPodStep(o: Observed, wanted: NewMemberPod): Extract<Step, 
   const tls = podTLS(o, tlsAtStart(o, found));
   const { settings, certificates: authorities } = o;
   const unplaced = desiredPod({ cluster: clusterName(o), spec, settings, member, version, role, tls, authorities });
-  const pod = withPlacement(unplaced, spec.pod, placementOf(o, wanted));
+  const placed = withPlacement(unplaced, spec.pod, placementOf(o, wanted));
+  const volumeBytes = (found?.claim && nextSize(found.claim)) ?? bytesOf(spec.storage.size);
+  const pod = withAnnotation(placed, notes.volumeBytes, String(volumeBytes));
   const isForOperator =
     wantsPasswordAuth(o) && spec.tls?.client.requireCertificate === true && spec.storage.medium !== 'Memory';
   return { kind: 'CreatePod', member, pod: isForOperator ? withOperatorAccessAnnotation(pod) : pod };
@@ -63,9 +66,11 @@ function placementOf(o: Observed, { member, vacating = [], siblings = [], requir
  * Marks a Pod that requires client certificates only so that the operator gets in. The rule `login` restarts such a
  * member as soon as it can. A member in memory has to be replaced, as in any rollout.
  */
-const withOperatorAccessAnnotation = (pod: Pod): Pod => ({
+const withOperatorAccessAnnotation = (pod: Pod): Pod => withAnnotation(pod, notes.letsOperatorIn, 'true');
+
+const withAnnotation = (pod: Pod, name: string, value: string): Pod => ({
   ...pod,
-  metadata: { ...pod.metadata, annotations: { ...pod.metadata?.annotations, [notes.letsOperatorIn]: 'true' } },
+  metadata: { ...pod.metadata, annotations: { ...pod.metadata?.annotations, [name]: value } },
 });
 
 /** Returns the steps that end the Pod of a member: a deletion or an eviction. */

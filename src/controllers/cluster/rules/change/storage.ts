@@ -3,15 +3,18 @@
 // Danger avoided: a faulty storage driver damages more than one volume, or a volume whose member is needed for quorum.
 import { formatBytes } from '../../../../values/quantity.ts';
 import { volumeLossReason } from '../../assess/data.ts';
+import { hasCrashedOnFullVolume, hasGrownUnderPod } from '../../assess/full-volume.ts';
 import { isFormerMember } from '../../assess/identity.ts';
 import { mediumMismatchReason } from '../../assess/medium.ts';
-import { isHealthy, isVoter, leaderOf, formatMemberNames, presumedVoters } from '../../assess/members.ts';
+import { isHealthy, isOnDeadNode, isVoter, leaderOf, formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { growsWithRestart } from '../../assess/outdated.ts';
+import { growingTimer, hasTimerLasted } from '../../assess/timers.ts';
 import { isDowngrading } from '../../assess/upgrade-path.ts';
 import {
   awaitsKubelet,
   awaitsNewPod,
   formatNeededExpansion,
+  isExpansionFailing,
   isSizeRequested,
   isVolumeTooSmall,
   volumeShortfall,
@@ -21,24 +24,31 @@ import {
 } from '../../assess/volumes.ts';
 import { isReplacedForSpec, leavingMembers } from '../../gates/leaving.ts';
 import { waitForMaintenanceWindow } from '../../gates/restart.ts';
-import { act, stalled, wait, withLowPriority, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { act, actIfAny, stalled, wait, withLowPriority, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { grownSizeOf } from '../../observed/grown-size.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { deletePod } from '../../steps/pod.ts';
 
 /**
  * The rule that expands the members' volumes to the size in the spec, and reports storage that cannot change in place.
  */
 export const storageRule: Rule = {
   name: 'storage',
-  does: 'Grows volumes to the size in the spec, one at a time.',
+  does: 'Grows volumes to the size in the spec, one at a time, full ones first.',
   avoids: 'A faulty storage driver damages more than one volume.',
   decide(o) {
     const leaving = o.members.filter((m) => isVoter(m) && mediumMismatchReason(o, m) !== undefined);
     const all = o.members.filter((m): m is MemberWithClaim => hasRelevantVolume(o, m) && !leaving.includes(m));
     const fixed = all.filter((m) => volumeMismatchReason(o, m) !== undefined);
-    if (leaving.length + fixed.length > 0) return reportUnchangeableVolumes(o, [...leaving, ...fixed]);
     const small = all.filter(({ claim }) => isVolumeTooSmall(o.cluster.spec, claim));
+    const repair = restartOnGrownVolumes(o, all) ?? expandFullVolume(o, small, all.length);
+    if (repair !== undefined) return repair;
+    // While a volume is full, the rules `quorum` and `health` have the advice that brings its member back.
+    if (leaving.length + fixed.length > 0)
+      return all.some((m) => hasCrashedOnFullVolume(o, m))
+        ? undefined
+        : reportUnchangeableVolumes(o, [...leaving, ...fixed]);
     return waitForVolumeExpansion(o, small) ?? expandNextVolume(o, small, all.length);
   },
 };
@@ -55,6 +65,34 @@ function hasRelevantVolume(o: Observed, m: ObservedMember): boolean {
     (!leavingMembers(o).has(m) || storageReplacementReason(o, m) !== undefined)
   );
 }
+
+/**
+ * Replaces the Pods that crashed on a full volume which has grown since. Their kubelets would wait for up to five
+ * minutes, and only a crash in a new Pod shows that the new size is too small as well.
+ */
+function restartOnGrownVolumes(o: Observed, all: readonly MemberWithClaim[]): RuleVerdict | undefined {
+  const grown = all.filter(
+    (m) =>
+      m.pod?.container.state === 'exited' && hasCrashedOnFullVolume(o, m) && hasGrownUnderPod(m) && !isOnDeadNode(o, m),
+  );
+  const message = `The operator replaces Pods that crashed on a full volume, which can have room now: ${formatMemberNames(grown)}.`;
+  return actIfAny('RecreatingPods', message, grown.flatMap(deletePod));
+}
+
+/**
+ * Expands a full volume although another expansion fails or hangs. Its member is down already, so a faulty driver has
+ * little to harm, and the quorum can depend on it.
+ */
+function expandFullVolume(o: Observed, small: readonly MemberWithClaim[], count: number): RuleVerdict | undefined {
+  const toAsk = small.filter(({ claim }) => !isSizeRequested(o.cluster.spec, claim));
+  const isUnderWay = (m: MemberWithClaim) =>
+    !toAsk.includes(m) && !isExpansionFailing(o, m) && !hasTimerLasted(o, growingTimer(m), fullVolumeWaitMs);
+  const full = toAsk.find((m) => hasCrashedOnFullVolume(o, m) && volumeMismatchReason(o, m) === undefined);
+  return full === undefined || small.some(isUnderWay) ? undefined : requestExpansion(o, full, toAsk.length, count);
+}
+
+/** How long a full volume waits for the expansion of another one. */
+const fullVolumeWaitMs = 60_000;
 
 /**
  * Reports members whose storage differs from the spec, and cannot be changed in place. The rules `departures` and
@@ -132,7 +170,7 @@ function expandNextVolume(o: Observed, small: readonly MemberWithClaim[], count:
   const leader = leaderOf(o);
   const allowed = down.length === 0 ? toAsk : toAsk.filter((m) => down.includes(m));
   const first = allowed.find((m) => m !== leader) ?? allowed[0];
-  if (first !== undefined) return requestExpansion(o, first, `${String(count - toAsk.length + 1)} of ${String(count)}`);
+  if (first !== undefined) return requestExpansion(o, first, toAsk.length, count);
   if (toAsk.length === 0) return undefined;
   return wait(
     'WaitingForVoters',
@@ -144,8 +182,14 @@ function expandNextVolume(o: Observed, small: readonly MemberWithClaim[], count:
   );
 }
 
-/** Raises the storage request of the member's PVC to the size in the spec. */
-function requestExpansion(o: Observed, { name, claim }: MemberWithClaim, nth: string): RuleVerdict | undefined {
+/** Raises the storage request of the member's PVC to the size in the spec. `left` of `count` PVCs still lack that. */
+function requestExpansion(
+  o: Observed,
+  { name, claim }: MemberWithClaim,
+  left: number,
+  count: number,
+): RuleVerdict | undefined {
+  const nth = `${String(count - left + 1)} of ${String(count)}`;
   const { size } = o.cluster.spec.storage;
   const isKnown = o.classes?.[claim.storageClassName ?? ''] !== undefined;
   const message = `The operator requests ${size} instead of ${formatBytes(claim.capacity ?? 0)} for the volume of ${name} (${nth}).`;
