@@ -266,7 +266,7 @@ spec:
                           optionalOldSelf: true
                     maxSize:
                       x-kubernetes-int-or-string: true
-                      description: "Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth."
+                      description: "Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota, when the WAL is about to fill a volume, and when a volume is full. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth."
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0

@@ -134,6 +134,10 @@ export const warningReasons = {
     'Volumes or quota cannot grow by themselves: the limit, the StorageClass, the driver, a pause or a maintenance window is in the way.',
     'Change what the message names, before the database is full.',
   ),
+  WALFillsVolume: warning(
+    'The write-ahead log (WAL) takes more than half of the space that the database leaves on a volume. All members can crash together.',
+    'Lower `etcd.snapshotCount` with the command in `action`. If the warning stays, raise `storage.size`.',
+  ),
   QuotaExceedsVolume: warning(
     'The volumes cannot hold a database of `etcd.backendQuota`, and the copy that a defragmentation writes.',
     'Set the `storage.size` that the status names, or lower `etcd.backendQuota`.',

@@ -109,7 +109,7 @@ export const storageSchema = object(
     ),
     maxSize: Type.Optional(
       quantity(
-        'Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth.',
+        'Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota, when the WAL is about to fill a volume, and when a volume is full. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth.',
         { maxLength: 32, rules: [{ rule: atLeastOneMiCEL, message: messages.maxSize }] },
       ),
     ),

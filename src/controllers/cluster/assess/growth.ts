@@ -5,10 +5,12 @@ import { formatExactBytes } from '../../../values/quantity.ts';
 import { bytesOf } from '../observed/grown-size.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
+import { needsLargerSize, volumeBytesOf } from './full-volume.ts';
 import { areFirstMembersFinal } from './identity.ts';
 import { presumedVoters } from './members.ts';
 import { liveDataBytes } from './space.ts';
 import { hasReplacePolicy, storageClassObstacle } from './volumes.ts';
+import { isWALTooLarge } from './wal.ts';
 
 /**
  * The fraction of the backend quota at which volumes begin to grow automatically. The rest must last until all members
@@ -43,11 +45,30 @@ export function nextVolumeSize(spec: EtcdClusterSpec, dataBytes = 0): string | u
   return next > size ? formatExactBytes(next) : undefined;
 }
 
-/** Why the volumes cannot grow, as a part of a sentence. With the policy Replace, new members bring larger ones. */
-export function growthObstacle(o: Observed): string | undefined {
+/**
+ * The next volume size if a volume is full, or its WAL is about to fill it. Undefined if the volumes cannot grow. The
+ * WAL needs space beside the quota, so only `maxSize` limits this.
+ */
+export function volumeSizeForWAL(o: Observed): string | undefined {
+  const { size, maxSize } = o.cluster.spec.storage;
+  const plannedBytes = (m: ObservedMember) => Math.max(bytesOf(size), volumeBytesOf(o, m));
+  const short = o.members.filter((m) => needsLargerSize(o, m) || isWALTooLarge(o, m, plannedBytes(m)));
+  if (short.length === 0) return undefined;
+  const present = Math.min(...short.map(plannedBytes));
+  const next = Math.min(2 * present, bytesOf(maxSize));
+  return next > present && growthObstacle(o, next) === undefined ? formatExactBytes(next) : undefined;
+}
+
+/**
+ * Why the volumes cannot grow to `next` bytes, as a part of a sentence. With the policy Replace, new members bring
+ * larger ones.
+ */
+export function growthObstacle(
+  o: Observed,
+  next = bytesOf(nextVolumeSize(o.cluster.spec, liveDataBytes(o))),
+): string | undefined {
   if (hasReplacePolicy(o.cluster.spec)) return undefined;
   // A volume can be larger than its request, as local volumes are. It needs no expansion up to its capacity.
-  const next = bytesOf(nextVolumeSize(o.cluster.spec, liveDataBytes(o)));
   return presumedVoters(o).flatMap(({ claim }) =>
     claim?.phase === 'Bound' && (claim.capacity ?? 0) < next
       ? (storageClassObstacle(o, claim.storageClassName ?? '') ?? [])

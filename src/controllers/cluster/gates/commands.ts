@@ -16,6 +16,14 @@ export const kubectl = (o: Observed, command: string): string =>
  */
 export const clusterResourceRef = (o: Observed): string => `${etcdClusters.plural}.${group}/${clusterName(o).name}`;
 
+/** Formats the command that merges these fields into the spec of the cluster. */
+export const patchSpecCommand = (o: Observed, spec: object): string =>
+  kubectl(o, `patch ${clusterResourceRef(o)} --type=merge -p ${shellQuote(JSON.stringify({ spec }))}`);
+
+/** Joins formatted commands to one, which stops at the first failure. */
+export const inSequence = (...commands: readonly (string | undefined)[]): string =>
+  `\`${commands.flatMap((command) => command?.slice(1, -1) ?? []).join(' && ')}\``;
+
 /** Formats a command of the kubectl plugin for this cluster, ready to be copied. */
 export function etcdc(o: Observed, command: string, ...args: readonly string[]): string {
   const { namespace, name } = clusterName(o);

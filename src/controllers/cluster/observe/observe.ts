@@ -52,6 +52,7 @@ import { observeSnapshotAgents } from './snapshot-agents.ts';
 import { observeSourceObjects } from './standby/source-objects.ts';
 import { observeStandby } from './standby/standby.ts';
 import { observeCollectorCA } from './tracing.ts';
+import { observeWAL } from './wal.ts';
 import { observeUsableZones } from './zones.ts';
 import { observeCreationSlot } from './creation-slot.ts';
 import {
@@ -111,10 +112,11 @@ export async function observeCluster(
     const progress = await observeRestoreProgress(sources, labelled.restorePods, remembered.last);
     const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...policy, ...left, ...progress };
     const agents = await observeSnapshotAgents(sources.kube, observed);
+    const wal = await observeWAL(sources.etcd, observation.asked, observed, remembered.last?.wal);
     const zones = observeUsableZones(sources.zones, observed);
     return {
       ...observation,
-      observed: deepFreeze({ ...observed, ...agents, ...zones, ...observeRestartSlot(sources, observed) }),
+      observed: deepFreeze({ ...observed, ...agents, ...wal, ...zones, ...observeRestartSlot(sources, observed) }),
     };
   } catch (error) {
     if (outdated.aborted) return 'outdated';

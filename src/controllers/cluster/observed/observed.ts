@@ -27,6 +27,7 @@ import type { ScheduleFacts, SnapshotAgent, VersionSnapshot } from './snapshots.
 import type { StandbyFacts } from './standby/standby.ts';
 import type { RetainedObject } from './retained.ts';
 import type { Sample } from './degraded.ts';
+import type { WALFacts } from './wal.ts';
 
 /** One observation of a cluster: the only input of every decision. */
 export interface Observed {
@@ -48,6 +49,8 @@ export interface Observed {
   readonly fence?: ObservedFence;
   /** Absent until two voters are healthy. */
   readonly compaction?: CompactionHashCheck;
+  /** Absent until the cluster has so many raft entries that they can fill a WAL file. */
+  readonly wal?: WALFacts;
   /** Absent until the operator has issued certificates. */
   readonly certificates?: Certificates;
   /** Absent while etcd does not answer, and for clusters that have neither users nor TLS. */

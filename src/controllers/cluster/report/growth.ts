@@ -1,11 +1,15 @@
-// Warns of volumes that are too small for the quota, or cannot grow to `storage.maxSize`. Pure.
+// Warns of volumes that are too small for the quota or the WAL, or cannot grow to `storage.maxSize`. Pure.
 import { volumeBytesWithoutWAL, volumeForQuota } from '../../../etcd/arguments.ts';
+import { snapshotCountForVolume } from '../../../etcd/wal.ts';
 import { formatExactBytes } from '../../../values/quantity.ts';
+import { volumeBytesOf } from '../assess/full-volume.ts';
 import { growthObstacle, isHalfFull, largestUsefulBytes, nextVolumeSize } from '../assess/growth.ts';
 import { formatMemberNames, presumedVoters, reachableAnswerOf } from '../assess/members.ts';
 import { hasReplacePolicy, isExpansionFailing } from '../assess/volumes.ts';
+import { isWALTooLarge } from '../assess/wal.ts';
 import { windowClosedNow } from '../assess/wanted.ts';
 import { quotaOf } from '../desired/arguments.ts';
+import { patchSpecCommand } from '../gates/commands.ts';
 import { bytesOf } from '../observed/grown-size.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Warning } from './warning.ts';
@@ -25,6 +29,21 @@ export function quotaWarning(o: Observed): Warning | undefined {
     reason: 'QuotaExceedsVolume',
     message: `etcd can crash on a full disk: the volumes cannot hold the quota of ${etcd.backendQuota}, the WAL, and the copy that a defragmentation writes.`,
     action: `Set spec.storage.${field} to ${formatExactBytes(volumeForQuota(quota))}, or lower spec.etcd.backendQuota.`,
+  };
+}
+
+/** Warns of a WAL that is about to fill a volume. The texts have no measured figure, which would change all the time. */
+export function walWarning(o: Observed): Warning | undefined {
+  const members = o.members.filter((m) => isWALTooLarge(o, m, volumeBytesOf(o, m)));
+  if (members.length === 0) return undefined;
+  const { etcd, storage } = o.cluster.spec;
+  const fitting = snapshotCountForVolume(bytesOf(storage.size));
+  const snapshotCount = Math.max(10, Math.min(fitting, Math.floor((etcd.snapshotCount ?? fitting) / 2)));
+  const command = patchSpecCommand(o, { etcd: { snapshotCount } });
+  return {
+    reason: 'WALFillsVolume',
+    message: `etcd can crash on a full volume: the WAL of ${formatMemberNames(members)} takes more than half of the space that the database leaves.`,
+    action: `To free the WAL sooner, lower spec.etcd.snapshotCount, which restarts the members: ${command}. If the warning stays, raise spec.storage.size.`,
   };
 }
 

@@ -29,7 +29,7 @@ import {
   fromBackupBlockedWarning,
   leftoverWarning,
 } from './disaster-recovery.ts';
-import { growthWarning, quotaWarning } from './growth.ts';
+import { growthWarning, quotaWarning, walWarning } from './growth.ts';
 import { isStartAwaited, uncomparedVoters } from '../assess/starts.ts';
 import { degradedMemberWarnings, slowClusterWarning } from './degraded.ts';
 
@@ -38,6 +38,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   lateSourceWritesWarning,
   noClientServiceWarning,
   startedEmptyWarning,
+  walWarning,
   degradedMemberWarnings,
   slowClusterWarning,
   uncheckedMemberWarning,

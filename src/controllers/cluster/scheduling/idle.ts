@@ -68,6 +68,8 @@ const watchedFields: ReadonlySet<string> = new Set<keyof Observed>([
   'taken',
   // Changes of other nodes than those of members show with the next full reconcile.
   'usableZones',
+  // Large values change the size of the database, which ends the idle period.
+  'wal',
 ]);
 
 /** Whether every change to this observation would be noticed. No watch reports a Pod or a Service without labels. */

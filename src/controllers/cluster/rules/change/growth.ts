@@ -1,7 +1,13 @@
 // Chooses a larger volume size with `storage.maxSize`, and notes it on the PVCs. The rules `storage` and `rollout` then
 // act as after an edit of `storage.size`.
 // Danger avoided: volumes, which never shrink, grow for space that a defragmentation would free.
-import { growthObstacle, needsGrowth, nextVolumeSize, volumeSizeForBackup } from '../../assess/growth.ts';
+import {
+  growthObstacle,
+  needsGrowth,
+  nextVolumeSize,
+  volumeSizeForBackup,
+  volumeSizeForWAL,
+} from '../../assess/growth.ts';
 import { formatBytes } from '../../../../values/quantity.ts';
 import { isDefragmentationDue } from '../../assess/restart.ts';
 import { liveDataBytes } from '../../assess/space.ts';
@@ -11,13 +17,13 @@ import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 
 /**
- * The rule that chooses a larger volume size when the data fills half of the quota or a backup needs more room, up to
- * `storage.maxSize`.
+ * The rule that chooses a larger volume size when the data fills half of the quota, or the WAL or a backup needs more
+ * room, up to `storage.maxSize`.
  */
 export const growthRule: Rule = {
   name: 'growth',
-  does: 'Chooses a larger volume size when the data fills half of the quota, up to `storage.maxSize`.',
-  avoids: 'A database reaches its quota, though its volume is allowed to grow.',
+  does: 'Chooses a larger volume size when the data fills half of the quota, or the WAL fills a volume, up to `storage.maxSize`.',
+  avoids: 'A database reaches its quota or a volume stays full, though the volume is allowed to grow.',
   decide: (o) =>
     withLowPriority(
       recordGrownSize(
@@ -25,6 +31,7 @@ export const growthRule: Rule = {
         dueVolumeSize(o),
         `The data has ${formatBytes(liveDataBytes(o))}, half of the quota or more. `,
       ) ??
+        recordGrownSize(o, volumeSizeForWAL(o), 'The WAL and the database need more room. ') ??
         recordGrownSize(o, volumeSizeForBackup(o, o.successor), 'The backup needs more room. ') ??
         recordGrownSize(o, grownSizeOf(o), ''),
     ),
