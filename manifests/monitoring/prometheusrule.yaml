@@ -139,6 +139,20 @@ spec:
             summary: The database of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} has reached {{ $value | humanizePercentage }} of its quota
             description: At 100 %, etcd accepts no more writes. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` shows `dbSize` and `dbSizeInUse` of each member. The difference is free space. `kubectl etcdc usage {{ $labels.name }} -n {{ $labels.namespace }}` shows [what fills the database](usage.md).
             runbook_url: docs/alerts.md#etcddatabasealmostfull
+        - alert: EtcdVolumeAlmostFull
+          expr: |-
+            label_replace(
+              min by (namespace, persistentvolumeclaim) (kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes),
+              "name", "$1", "persistentvolumeclaim", "(.+)-[bcdfghjklmnpqrstvwxz2-9]{5}"
+            ) < 0.15
+              and on (namespace, name) max by (namespace, name) (etcd_operator_cluster_info)
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: Volume {{ $labels.persistentvolumeclaim }} of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} has {{ $value | humanizePercentage }} free
+            description: etcd crashes on a full volume. All members get the same writes, so their volumes can fill together. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` shows `dbSize` of each member. The rest is mostly [the WAL](resources.md#the-wal).
+            runbook_url: docs/alerts.md#etcdvolumealmostfull
         - alert: EtcdDatabaseNeedsSpace
           expr: max by (namespace, name) (etcd_operator_cluster_needed_storage_bytes)
           for: 1h

@@ -216,6 +216,24 @@ const dataAlerts: readonly Alert[] = [
     mitigation: `${followPlanAdvice} Without an action, create an EtcdOperation of type Defragment. See [storage](storage.md).`,
   },
   {
+    name: 'EtcdVolumeAlmostFull',
+    severity: 'critical',
+    // A PVC has the name of its member: that of the cluster, and five characters without vowels.
+    expr: `label_replace(
+  min by (namespace, persistentvolumeclaim) (kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes),
+  "name", "$1", "persistentvolumeclaim", "(.+)-[bcdfghjklmnpqrstvwxz2-9]{5}"
+) < 0.15
+  and on (namespace, name) ${clusterMetric('info')}`,
+    for: '2m',
+    summary: `Volume {{ $labels.persistentvolumeclaim }} of etcd cluster ${clusterLabel} has {{ $value | humanizePercentage }} free`,
+    meaning:
+      'The kubelet reports little free space on the PVC of a member. Prometheus must scrape the kubelets for this.',
+    impact: 'etcd crashes on a full volume. All members get the same writes, so their volumes can fill together.',
+    diagnosis: `${describeCommand} shows \`dbSize\` of each member. The rest is mostly [the WAL](resources.md#the-wal).`,
+    mitigation:
+      'Raise `storage.size`. If the WAL is large, also lower `etcd.snapshotCount`. See [a volume is full](storage.md#a-volume-is-full).',
+  },
+  {
     name: 'EtcdDatabaseNeedsSpace',
     severity: 'warning',
     expr: clusterMetric('needed_storage_bytes'),

@@ -180,6 +180,19 @@ test('a database that is nearly full, and snapshots that fail', async () => {
   ).toBe('');
 });
 
+test('a volume of a member that is nearly full, but no other PVC', async () => {
+  const free = { 'main-b7k2x': 10, 'roomy-b7k2x': 30, 'main-cache': 10, 'other-b7k2x': 10 };
+  const volumes = Object.entries(free).flatMap(([claim, available]) =>
+    Object.entries({ available, capacity: 100 }).map(([metric, value]) => ({
+      series: `kubelet_volume_stats_${metric}_bytes{namespace="prod",persistentvolumeclaim="${claim}"}`,
+      values: `${String(value)}+0x5`,
+    })),
+  );
+  const input = [...(await seriesOf({ main: down, roomy: down }, 5)), ...volumes];
+  const checks = [firing('1m', []), firing('3m', ['alertname="EtcdVolumeAlmostFull", name="main"'])];
+  expect(await mistakes('1m', [{ interval: '1m', input_series: input, promql_expr_test: checks }])).toBe('');
+});
+
 test('a history that is late or has never begun, but not one with a long interval, or of a hibernated cluster', async () => {
   const well = { ...down, phase: 'Healthy' as const, members: [], failuresTolerated: 1 };
   const statuses = {
