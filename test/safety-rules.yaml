@@ -556,6 +556,16 @@ test/unit/controllers/cluster/rules/space.test.ts:
   - a number of revisions that is kept on purpose is not deleted
   - a database full of live keys is not defragmented in vain
   - clients that delete keys do not keep the operator busy
+test/unit/controllers/cluster/steps/tickets.test.ts:
+  - a ticket has no variable for a flag that the Pod has as an argument
+test/unit/controllers/cluster/observe/wal.test.ts:
+  - volumes do not grow again for the WAL while the last growth is under way
+test/unit/controllers/cluster/rules/full-volumes.test.ts:
+  - a volume does not grow again for a crash from before its expansion
+  - a full volume waits for an expansion that works
+  - an expansion that fails holds back no full volume
+  - a member with a full volume gets one new Pod for each expansion
+  - a member whose volume could not grow is not blamed on the spec
 test/unit/controllers/cluster/rules/storage-file-systems.test.ts:
   - the kubelet has time to grow a file system
   - the next volume waits until the last file system has grown
@@ -564,7 +574,7 @@ test/unit/controllers/cluster/rules/storage-file-systems.test.ts:
 test/unit/controllers/cluster/rules/storage.test.ts:
   - the next volume waits until the last one has grown
   - while a member is down, no other volume grows
-  - if one volume cannot grow, no other volume grows
+  - if one volume cannot grow, no other volume grows that is not full
   - the volume of a member that leaves does not grow
   - a volume on which the member never ran does not grow
 test/unit/controllers/cluster/rules/stuck-first-members.test.ts:

@@ -61,15 +61,13 @@ async function requestLargerVolumes(
   s: Scene,
   { allowVolumeExpansion, driver }: { allowVolumeExpansion?: boolean; driver?: ExpansionBehavior },
 ): Promise<void> {
-  if (allowVolumeExpansion !== undefined)
-    await s.env.others.create(storageClassKind, {
-      metadata: { name: 'fast' },
-      provisioner: 'test',
-      allowVolumeExpansion,
-    });
+  if (allowVolumeExpansion !== undefined) await createFastClass(s, allowVolumeExpansion);
   s.env.driver.manner = driver ?? 'Online';
   await s.edit({ storage: { size: '16Gi' } });
 }
+
+const createFastClass = (s: Scene, allowVolumeExpansion: boolean) =>
+  s.env.others.create(storageClassKind, { metadata: { name: 'fast' }, provisioner: 'test', allowVolumeExpansion });
 
 /** An EtcdCluster spec that uses the StorageClass `fast`. */
 const fastStorageSpec = { storage: { storageClassName: 'fast' } };
@@ -128,12 +126,18 @@ export const volumeAndImageSituations: readonly Situation[] = [
   },
   {
     title: 'a volume is full',
-    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: diskFullLog, exitCode: 2 }),
+    spec: fastStorageSpec,
+    async happens(s) {
+      await createFastClass(s, true);
+      s.env.kubelet.crash(await s.follower(), { message: diskFullLog, exitCode: 2 });
+    },
     until: 'MemberDown',
   },
   {
     title: 'all volumes are full',
+    spec: fastStorageSpec,
     async happens(s) {
+      await createFastClass(s, true);
       for (const name of await s.members()) s.env.kubelet.crash(name, { message: diskFullLog, exitCode: 2 });
     },
     until: 'QuorumLost',

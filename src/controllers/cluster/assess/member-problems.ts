@@ -85,9 +85,6 @@ export function detailedMemberProblem(o: Observed, m: ObservedMember): string {
 export const formatDetailedMemberProblems = (o: Observed, members: readonly ObservedMember[]): string =>
   members.map((m) => `${m.name}: ${detailedMemberProblem(o, m)}`).join('; ');
 
-/** Whether the member's etcd has exited on a full disk, and has not started since. */
-export const isDiskFull = (m: ObservedMember): boolean => unresolvedCrashOf(m)?.cause === 'DiskFull';
-
 /**
  * Says for a plan's message which members are not in a state, such as `a is not healthy: …` with its problem. Of
  * several members only the names, because `status.members` has the problems.
@@ -121,9 +118,9 @@ function claimProblem(m: ObservedMember): string | undefined {
 
 /** The status message for a member whose etcd exited on a full disk. Undefined otherwise. */
 function diskProblem(m: ObservedMember): string | undefined {
-  if (isDiskFull(m)) return 'its volume is full: raise storage.size';
-  const isLikely = unresolvedCrashOf(m)?.cause === 'WALRepairFailed';
-  return isLikely ? 'its volume is probably full: raise storage.size' : undefined;
+  const { cause } = { ...unresolvedCrashOf(m) };
+  if (cause === 'DiskFull') return 'its volume is full';
+  return cause === 'WALRepairFailed' ? 'its volume is probably full' : undefined;
 }
 
 /** The status message for a member that crashes after the rollback of an upgrade. Undefined otherwise. */

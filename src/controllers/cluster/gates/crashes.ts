@@ -6,12 +6,13 @@ import type { ContainerEnd, EndCause } from '../observed/container.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { kubectl, usageCommand } from './commands.ts';
+import { fullVolumeAdvice } from './full-volume.ts';
 
 /** The crashes that an edit of the spec cures, in the order in which the status prefers them. */
 const curableCrashes: readonly { cause: EndCause; what: string; advise: typeof logAdvice }[] = [
   { cause: 'OutOfMemory', what: 'ran out of memory (OOMKilled)', advise: memoryAdvice },
-  { cause: 'DiskFull', what: 'crashed with a full volume', advise: spaceAdvice },
-  { cause: 'WALRepairFailed', what: 'cannot repair its WAL, probably for lack of space,', advise: spaceAdvice },
+  { cause: 'DiskFull', what: 'crashed with a full volume', advise: fullVolumeAdvice },
+  { cause: 'WALRepairFailed', what: 'cannot repair its WAL, probably for lack of space,', advise: fullVolumeAdvice },
 ];
 
 /** Whether an edit of the spec is known to cure this crash. */
@@ -44,11 +45,6 @@ function memoryAdvice(o: Observed, m: ObservedMember): string {
   return mustKeepPod(o, m)
     ? `${raise}, and resize each Pod yourself (Kubernetes 1.33 or newer): ${kubectl(o, `edit pod ${m.name} --subresource=resize`)}.`
     : `${raise}. Then look for large or busy keys: ${usageCommand(o)}.`;
-}
-
-/** The advice for a full volume. */
-function spaceAdvice(o: Observed, m: ObservedMember): string {
-  return mustKeepPod(o, m) ? logAdvice(o, m) : 'Raise `spec.storage.size`, or free space on the volume.';
 }
 
 /** The advice for a crash of unknown cause. */

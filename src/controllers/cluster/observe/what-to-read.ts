@@ -6,6 +6,7 @@ import type { Claim, Pod } from '../../../kube/objects.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isAlarmRaised } from '../assess/alarms.ts';
+import { isForLackOfSpace } from '../assess/full-volume.ts';
 import { isComparisonComplete, reasonsToCompare } from '../assess/comparison.ts';
 import { healthyVoters, voterCount } from '../assess/members.ts';
 import { isRolling } from '../assess/outdated.ts';
@@ -157,8 +158,10 @@ export function relatedToRead(cluster: ClusterName, reads: LabelledObjects, isSc
     latchOf(claim).volumeUID === undefined || !running.has(memberNameOfObject(claim));
   const claims = reads.claims.filter(hasClusterUID(cluster));
   const inDoubt = claims.filter(isInDoubt);
+  const hasFullVolume = pods.some((pod) => isForLackOfSpace(podFacts(pod).container.end));
   const small = claims.filter(
     (claim) =>
+      hasFullVolume ||
       reads.cluster.spec.storage.maxSize !== undefined ||
       isVolumeTooSmall(reads.cluster.spec, claimFacts(claim, undefined)),
   );

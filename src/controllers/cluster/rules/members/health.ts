@@ -24,7 +24,9 @@ import {
 } from '../../assess/members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
 import { formatChangedFields } from '../../assess/trial.ts';
-import { isDiskFull, formatMembersNotInState } from '../../assess/member-problems.ts';
+import { hasCrashedOnFullVolume } from '../../assess/full-volume.ts';
+import { formatMembersNotInState } from '../../assess/member-problems.ts';
+import { fullVolumeAdvice } from '../../gates/full-volume.ts';
 import { replacementDueAt, departureOf } from '../../gates/leaving.ts';
 import { wait, waitUntil, type Held, type Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -88,8 +90,7 @@ function outlookOf(o: Observed, unhealthy: readonly ObservedMember[]): Pick<Held
     const members = unhealthy.filter((m) => unhealthyMemberCases.find(({ is }) => is(o, m)) === outlook);
     return members.length === 0 ? [] : [outlook.describe(o, members)];
   });
-  const full = unhealthy.filter(isDiskFull);
-  const grow = full.length === 0 ? [] : [`Raise storage.size: the volume of ${formatMemberNames(full)} is full.`];
+  const grow = unhealthy.some((m) => hasCrashedOnFullVolume(o, m)) ? [fullVolumeAdvice(o)] : [];
   const action = [...grow, ...all.flatMap((each) => each.action ?? [])].join(' ');
   return { next: all.map(({ next }) => next).join(' '), ...(action === '' ? {} : { action }) };
 }

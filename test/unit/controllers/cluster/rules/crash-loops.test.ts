@@ -29,6 +29,7 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
+import { sized } from '../../../../support/builders/on-volumes.ts';
 import { outdatedVoter, upToDate } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { lintMessages, textOf } from '../../../../support/wording.ts';
@@ -175,8 +176,18 @@ test.each<[string, Observed, string, string]>([
     'spec.resources.requests.memory',
   ],
   ['the data is in memory', beforeEdit(both(crashed('waits'), inMemory())), 'OOMKilled', '--subresource=resize'],
-  ['the volumes are full', beforeEdit(crashed('waits', { exit: diskFull })), 'full', 'spec.storage.size'],
-  ['full volumes have torn the WAL', beforeEdit(crashed('starts', { exit: tornWAL })), 'space', 'spec.storage.size'],
+  [
+    'the volumes are full',
+    beforeEdit(both(crashed('waits', { exit: diskFull }), sized('8Gi'))),
+    'full',
+    'spec.storage.size',
+  ],
+  [
+    'full volumes have torn the WAL',
+    beforeEdit(both(crashed('starts', { exit: tornWAL }), sized('8Gi'))),
+    'space',
+    'spec.storage.size',
+  ],
   [
     'the cause is unknown',
     beforeEdit(crashed('starts', { exit: ioError })),
@@ -210,7 +221,7 @@ const statusOf = (o: Observed) => clusterStatusOf(o, planCluster(o));
 
 describe('a full volume', () => {
   test('is still named when later starts fail at the torn WAL', () => {
-    expect(statusOf(withThird(crashed('waits', { exit: tornWAL }))).members?.[2]?.message).toContain('storage.size');
+    expect(statusOf(withThird(crashed('waits', { exit: tornWAL }))).members?.[2]?.message).toContain('full');
   });
 
   test.each([
@@ -220,7 +231,7 @@ describe('a full volume', () => {
   ])('is not blamed when the member has recovered, and later %s', (_, fault) => {
     const verdict = healthRule.decide(withThird(crashed('ready', { exit: diskFull, secondsAgo: 300 }), fault));
     expect(verdict?.reason).toBe('MemberDown');
-    expect(textOf(verdict)).not.toMatch(/storage\.size|no space/);
+    expect(textOf(verdict)).not.toMatch(/storage\.size|full|no space/);
   });
 });
 

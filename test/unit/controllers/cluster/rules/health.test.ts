@@ -31,6 +31,7 @@ import {
   withStatus,
 } from '../../../../support/builders/observed.ts';
 import { podWithChange, specChanged } from '../../../../support/builders/rollouts.ts';
+import { sized } from '../../../../support/builders/on-volumes.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { withDatabaseSize } from '../../../../support/builders/full-databases.ts';
 
@@ -125,7 +126,9 @@ testRuleTable(healthRule, {
     waitsMs: 300_000,
   },
   'the volume of the member is full': {
-    given: observed(withC(down('etcd ended with code 2: write wal: no space left on device', 'DiskFull'))),
+    given: observed(
+      withC(down('etcd ended with code 2: write wal: no space left on device', 'DiskFull'), sized('8Gi')),
+    ),
     expected,
     waitsMs: 300_000,
     printed: true,
