@@ -264,7 +264,7 @@ spec:
                           optionalOldSelf: true
                     maxSize:
                       x-kubernetes-int-or-string: true
-                      description: "Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth."
+                      description: "Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota, when the WAL is about to fill a volume, and when a volume is full. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth."
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0
@@ -640,7 +640,7 @@ spec:
                     snapshotCount:
                       type: integer
                       format: int32
-                      description: "Number of changes after which a member writes a raft snapshot, from 10 to 1000000. Default: 10000, or 1000 for members of 3.6 during an upgrade to 3.7."
+                      description: "Number of changes after which a member writes a raft snapshot, from 10 to 1000000. Until then, all these changes stay in the WAL on its volume. Default: one for each 2Mi of storage.size, from 100 to 10000, and at most 1000 for members of 3.6 during an upgrade to 3.7."
                       minimum: 10
                       maximum: 1000000
                     heartbeatInterval:

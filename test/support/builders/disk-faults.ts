@@ -37,7 +37,6 @@ export const diskFaults = {
   'read-only volume': crashLooping('ReadOnly', { failedMount: 'earlier' }),
   'I/O errors': crashLooping('IOError', { failedMount: 'earlier' }),
   'volume that cannot be mounted': (m) => inNewPod()(crashLooping(undefined, { failedMount: 'earlier' })(m)),
-  'full volume': crashLooping('DiskFull'),
   'unknown panic': crashLooping(),
 } as const satisfies Record<string, MemberModifier>;
 

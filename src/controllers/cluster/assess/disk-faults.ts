@@ -6,6 +6,7 @@ import { notedDamageOf } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import { isPastStartup, unresolvedCrashOf } from './crashes.ts';
 import { diskLossReason } from './data.ts';
+import { isForLackOfSpace } from './full-volume.ts';
 
 const damagedFileByCause: Readonly<Partial<Record<EndCause, DamagedFile>>> = {
   WALDamaged: 'WAL',
@@ -59,7 +60,7 @@ export const hasUnreadableVolume = (m: ObservedMember): boolean => hasCrashedOn(
 export const hasLastingDiskFault = (m: ObservedMember): boolean =>
   isDamaged(m) || awaitsRemount(m) || (isRemounted(m) && hasFailedMount(m));
 
-export const hasFullVolume = (m: ObservedMember): boolean => hasCrashedOn(m, 'DiskFull', 'WALRepairFailed');
+export const hasFullVolume = (m: ObservedMember): boolean => isForLackOfSpace(unresolvedCrashOf(m));
 
 /** Whether the data is intact, but etcd cannot run on it, because the volume is full or read-only. */
 export const hasUnwritableVolume = (m: ObservedMember): boolean => hasFullVolume(m) || hasCrashedOn(m, 'ReadOnly');

@@ -1,6 +1,7 @@
 // The warning about members that crash. Between two crashes they are healthy, and nothing else shows them. Pure.
 import { hasCrashedAfterRestart, isCrashLooping, lastCrashOf } from '../assess/crashes.ts';
 import { isDamaged } from '../assess/disk-faults.ts';
+import { isForLackOfSpace } from '../assess/full-volume.ts';
 import { isFormerMember } from '../assess/identity.ts';
 import { explainCrashes } from '../gates/crashes.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -24,5 +25,5 @@ function canCrashAgain({ now }: Observed, m: ObservedMember): boolean {
   const { cause, at = 0 } = { ...lastCrashOf(m) };
   if (now - at >= warningMs) return false;
   if (cause === 'OutOfMemory') return at > (m.pod?.resources?.resized?.at ?? 0);
-  return cause !== 'DiskFull' && cause !== 'WALRepairFailed' && hasCrashedAfterRestart(m);
+  return !isForLackOfSpace(lastCrashOf(m)) && hasCrashedAfterRestart(m);
 }

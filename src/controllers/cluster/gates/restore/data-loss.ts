@@ -6,7 +6,7 @@ import { formatList, formatShortList } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { isCrashLooping, lastCrashOf } from '../../assess/crashes.ts';
 import { losslessReturnAdvice } from '../../assess/dead-nodes.ts';
-import { isDamaged } from '../../assess/disk-faults.ts';
+import { hasFailedMount, isDamaged } from '../../assess/disk-faults.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { claimOfAbandonedRecovery, dataLeft, possiblyRuns } from '../../assess/survivor.ts';
@@ -207,14 +207,14 @@ function commandWithout(o: Observed, left: SurvivingData, givenUp: readonly stri
 
 /**
  * The way out if members with intact data do not come back: without those that are away or crash for an unknown cause,
- * or with a copy of volumes that are full or read-only. Undefined if there is none.
+ * or with a copy of volumes that are read-only. Undefined if there is none.
  */
 export function lastResortAdvice(o: Observed): string | undefined {
   const left = dataLeft(o);
   const crashing = o.members.filter((m) => isCrashLooping(o, m) && lastCrashOf(m)?.cause === undefined);
   const givenUp = [...left.away, ...left.survivors.filter((name) => crashing.some((m) => m.name === name))];
   if (givenUp.length === 0) {
-    const copy = recoverQuorumCommand(o, left);
+    const copy = o.members.some(hasFailedMount) ? recoverQuorumCommand(o, left) : undefined;
     return copy && `If that is impossible, continue with a copy of the data: ${copy}.`;
   }
   const command = commandWithout(o, left, givenUp);

@@ -99,17 +99,15 @@ const causes: Readonly<Record<DiskFault, RegExp>> = {
   'read-only volume': /read-only/,
   'I/O errors': /I\/O errors/,
   'volume that cannot be mounted': /volume has failed|failed volumes/,
-  'full volume': /full/,
   'unknown panic': /crashed|ended with code 1/,
 };
 
 /** The way out that loses least, if the first `count` members have the fault. */
 function wayOut(fault: DiskFault, size: number, count: number, hasBackup: boolean): string | undefined {
   const [faulty, intact] = [shorts.slice(0, count).join(''), shorts.slice(count, size).join('')];
-  if (intact.length >= quorumSize(size))
-    return fault === 'full volume' || fault === 'unknown panic' ? undefined : 'replacement';
+  if (intact.length >= quorumSize(size)) return fault === 'unknown panic' ? undefined : 'replacement';
   if (fault === 'damaged WAL') return `recovery from ${intact}${faulty}`;
-  if (fault === 'read-only volume' || fault === 'full volume') return `recovery from ${faulty}${intact}`;
+  if (fault === 'read-only volume') return `recovery from ${faulty}${intact}`;
   if (intact !== '') return `recovery from ${intact}`;
   return hasBackup ? 'restore' : undefined;
 }
@@ -165,6 +163,10 @@ describe('a policy', () => {
     ['if the intact member crashes too', dueWith(database, database, crashLooping('OutOfMemory'))],
     ['while a damaged member starts in a new Pod', dueWith(database, (m) => inNewPod()(database(m)), undefined)],
     ['after a single crash', dueWith(database, crashLooping('WALDamaged', { damage: `WAL ${now - 5000}` }), undefined)],
+    [
+      'while a quorum has its data on full volumes',
+      dueWith(crashLooping('DiskFull'), crashLooping('DiskFull'), undefined),
+    ],
     ['if only a database file is left', dueWith(lost, lost, wal)],
   ])('waits for a person %s', (_, o) => {
     expect(beginningOf(o)).toBeUndefined();
