@@ -4,8 +4,8 @@
 import { join } from 'node:path';
 import type { PlanStatus } from '../../src/crd/schema/etcdcluster.ts';
 import { originalValue, putValue } from '../support/e2e/damage.ts';
-import { failVolume, makeReadOnly, sizedClass } from '../support/e2e/disks.ts';
-import { revisionsOf } from '../support/e2e/etcd.ts';
+import { failExpansion, failVolume, fillVolume, makeReadOnly, sizedClass } from '../support/e2e/disks.ts';
+import { fillUntilNoSpace, revisionsOf } from '../support/e2e/etcd.ts';
 import { deleteCluster, isSettled, untilCluster, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberClaims, memberPods, namesOf, type MemberPod } from '../support/e2e/members.ts';
@@ -24,16 +24,22 @@ import { commandsIn, textOf } from '../support/wording.ts';
 /** Injects a fault into these members. Can resolve to the repair that an administrator of the storage makes. */
 type Fault = (run: ScenarioRun, victims: readonly MemberPod[]) => Promise<(() => Promise<unknown>) | undefined>;
 
-interface Outage {
+/** A status to wait for. */
+interface Advice {
+  /** What the message of the plan says. */
+  readonly cause: RegExp;
+  /** Which command of the action is run. Absent: the operator ends the outage by itself. */
+  readonly command?: RegExp;
+}
+
+interface Outage extends Advice {
   /** Also the name of its cluster. */
   readonly name: string;
   readonly spec: ClusterSpecInput & { readonly size: number };
   readonly victims: number;
   readonly fault: Fault;
-  /** What the message of the plan says. */
-  readonly cause: RegExp;
-  /** Which command of the action is run. Absent: the operator ends the outage by itself. */
-  readonly command?: RegExp;
+  /** The next status, if the first command does not bring all members back. */
+  readonly next?: Advice;
   /** The storage is repaired before the command, as the action says. */
   readonly isRepaired?: true;
   /** What the status says can be lost. Default: nothing. */
@@ -61,6 +67,17 @@ const brokenMounts =
   async (run, victims) => {
     const repairs = await Promise.all(victims.map((pod) => breakMount(run, pod, { permanent })));
     return () => Promise.all(repairs.map((repair) => repair()));
+  };
+
+/** Fills the volumes, and writes until etcd needs more space. The first `stuck` of them cannot be expanded. */
+const filled =
+  (stuck = 0): Fault =>
+  async (run, victims) => {
+    await Promise.all(victims.slice(0, stuck).map((pod) => failExpansion(run, pod)));
+    await Promise.all(victims.map((pod) => fillVolume(run, pod)));
+    // The write that finds no space fails, and so can be the last one.
+    await fillUntilNoSpace(run, namesOf(victims)[0] ?? '', 'many keys').catch(() => undefined);
+    return undefined;
   };
 
 const ofDatabaseFile = { of: 'the last second', said: /those of the last second/ } as const;
@@ -158,6 +175,32 @@ const outages: readonly Outage[] = [
     command: /delete pod/,
     isRepaired: true,
   },
+  {
+    name: 'all-full',
+    spec: { size: 3 },
+    victims: 3,
+    fault: filled(),
+    cause: /quorum is lost.*full volume/,
+    command: /patch/,
+  },
+  {
+    name: 'one-stays-full',
+    spec: { size: 3 },
+    victims: 3,
+    fault: filled(1),
+    cause: /quorum is lost.*full volume/,
+    command: /patch/,
+    next: { cause: /is not healthy/, command: /ReplaceMember/ },
+  },
+  {
+    name: 'only-stays-full',
+    spec: { size: 1 },
+    victims: 1,
+    fault: filled(1),
+    cause: /quorum is lost.*full volume/,
+    command: /patch/,
+    next: { cause: /quorum is lost/, command: /RecoverQuorum/ },
+  },
 ];
 
 /** More clusters at once would starve each other of CPU. */
@@ -211,27 +254,33 @@ async function takeSnapshot(run: ScenarioRun, cluster: string): Promise<number> 
 
 /** Resolves to the time at which the status has reported the fault. */
 async function injectAndFollowAdvice(run: ScenarioRun, outage: Outage, victims: readonly MemberPod[]): Promise<number> {
-  const [plan, repair] = await Promise.all([untilReported(run, outage), outage.fault(run, victims)]);
+  const { name, loss, next } = outage;
+  const [plan, repair] = await Promise.all([untilReported(run, name, outage), outage.fault(run, victims)]);
   const reportedAt = Date.now();
-  run.logProgress(`${outage.name}: ${textOf(plan).replaceAll('\n', ' ')}`);
-  assertInvariant(outage.loss?.said.test(textOf(plan)) !== false, `${outage.name} does not say what can be lost`);
+  assertInvariant(loss?.said.test(textOf(plan)) !== false, `${name} does not say what can be lost`);
   if (outage.isRepaired) await repair?.();
-  const command = commandOf(outage, plan);
-  if (command !== undefined) await runProgram(run, 'bash', ['-c', command]);
+  await runAdvised(run, outage, plan);
+  if (next !== undefined) await runAdvised(run, next, await untilReported(run, name, next));
   return reportedAt;
 }
 
-const commandOf = ({ command }: Outage, plan: PlanStatus): string | undefined =>
+const commandOf = ({ command }: Advice, plan: PlanStatus): string | undefined =>
   commandsIn(plan).find((each) => command?.test(each));
 
-const untilReported = (run: ScenarioRun, outage: Outage): Promise<PlanStatus> =>
-  untilCluster(run, outage.name, 'to name the cause and the way out', ({ status: { plan } = {} }) =>
-    plan !== undefined &&
-    outage.cause.test(plan.message) &&
-    (outage.command === undefined || commandOf(outage, plan) !== undefined)
-      ? { is: plan }
-      : { seen: JSON.stringify(plan) },
+async function runAdvised(run: ScenarioRun, advice: Advice, plan: PlanStatus): Promise<void> {
+  const command = commandOf(advice, plan);
+  if (command !== undefined) await runProgram(run, 'bash', ['-c', command]);
+}
+
+async function untilReported(run: ScenarioRun, cluster: string, advice: Advice): Promise<PlanStatus> {
+  const isReported = (plan: PlanStatus) =>
+    advice.cause.test(plan.message) && (advice.command === undefined || commandOf(advice, plan) !== undefined);
+  const found = await untilCluster(run, cluster, 'to name the cause and the way out', ({ status: { plan } = {} }) =>
+    plan !== undefined && isReported(plan) ? { is: plan } : { seen: JSON.stringify(plan) },
   );
+  run.logProgress(`${cluster}: ${textOf(found).replaceAll('\n', ' ')}`);
+  return found;
+}
 
 async function expectWrites(
   run: ScenarioRun,
