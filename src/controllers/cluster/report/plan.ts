@@ -33,7 +33,7 @@ export function planStatus(
   const { kind, reason } = plan;
   const waits = plan.held.filter((held) => held.reason !== reason && !isExplainedBy(plan, held));
   const isSaid = (warning: Warning) => [plan, ...waits].some(({ message }) => message.endsWith(warning.message));
-  const also = [...waits, ...warnings.filter((warning) => !isSaid(warning))].slice(0, 5);
+  const also = limitAlso([...waits, ...warnings.filter((warning) => !isSaid(warning))]);
   const before = o.cluster.status?.plan;
   const isSame = before?.kind === planKindNames[kind] && before.reason === reason;
   return withoutUndefined<PlanStatus>({
@@ -45,6 +45,16 @@ export function planStatus(
     untilTime: 'until' in plan && plan.until !== undefined ? rfc3339(plan.until) : undefined,
     progress: progressOf(o, plan),
   });
+}
+
+/** The most entries that the CRD allows in `status.plan.also`. */
+const maxAlsoEntries = 5;
+
+/** The first entries. The warnings about placement always stay, because a metric and its alert are made from them. */
+function limitAlso<T extends Held | Warning>(all: readonly T[]): readonly T[] {
+  const isMeasured = ({ reason }: T) => reason === 'QuorumDependsOnNode' || reason === 'QuorumDependsOnZone';
+  const kept = [...all.filter(isMeasured), ...all.filter((each) => !isMeasured(each))].slice(0, maxAlsoEntries);
+  return all.filter((each) => kept.includes(each));
 }
 
 /** The impact of an outage, by the reason of the condition Available. */

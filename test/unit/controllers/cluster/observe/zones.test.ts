@@ -1,5 +1,6 @@
 // Which zones members could use, from the watch of Nodes.
 import { expect, test } from '@jest/globals';
+import { ClusterMemory } from '../../../../../src/controllers/cluster/memory.ts';
 import { NodeCache } from '../../../../../src/controllers/cluster/observe/node-cache.ts';
 import { WatchedZones } from '../../../../../src/controllers/cluster/observe/zones.ts';
 import type { NodeObject } from '../../../../../src/controllers/cluster/observed/node.ts';
@@ -48,4 +49,13 @@ test('a deleted node no longer counts', () => {
   report(node(), 'ADDED');
   report(node(), 'DELETED');
   expect(zones.usableBy(exampleSpec())).toEqual([]);
+});
+
+test('a node that was deleted during a gap of the watch no longer counts', () => {
+  const memory = new ClusterMemory(() => true);
+  onNodeChange({ nodes: new NodeCache(), zones: memory.zones }, () => undefined)(node(), 'ADDED');
+  memory.noteGap();
+  expect(memory.zones.usableBy(exampleSpec())).toEqual(['x']);
+  memory.noteGap(true);
+  expect(memory.zones.usableBy(exampleSpec())).toEqual([]);
 });

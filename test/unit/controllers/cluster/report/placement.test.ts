@@ -1,5 +1,6 @@
 // What the status says about the loss of a node or a zone.
 import { expect, test } from '@jest/globals';
+import { planStatus } from '../../../../../src/controllers/cluster/report/plan.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';
 import {
@@ -68,4 +69,11 @@ test.each([[[]], [[rebalancing]]])(
 
 test('each member has the zone of its node', () => {
   expect(statusOf(votersOn('x1 y1 3')).members?.map(({ zone }) => zone)).toEqual(['x', 'y', undefined]);
+});
+
+test('five other warnings do not hide the one about a node', () => {
+  const reasons = [...Array.from({ length: 5 }, () => 'MemberCrashed' as const), 'QuorumDependsOnNode' as const];
+  const warnings = reasons.map((reason) => ({ reason, message: reason, action: '' }));
+  const { also = [] } = planStatus(observed(), planCluster(observed()), undefined, warnings);
+  expect(also.map(({ reason }) => reason)).toEqual(reasons.slice(1));
 });
