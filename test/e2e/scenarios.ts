@@ -90,6 +90,7 @@ import { standby } from './standby.ts';
 import { tlsRenewed } from './tls-renewed.ts';
 import { snapshotsAfterRotation } from './snapshot-rotation.ts';
 import { storageGrows } from './storage-grows.ts';
+import { walBudget } from './wal-budget.ts';
 import { tlsFromSecret, tlsFromTheStart, tlsLater, tlsOff, tlsRotation, tlsUpgrade } from './tls.ts';
 import { twenty } from './twenty.ts';
 import { tenants, tenantsWithPasswords } from './tenants.ts';
@@ -111,6 +112,7 @@ export const scenarios: readonly Scenario[] = [
   ...applications,
   twenty,
   storageGrows,
+  walBudget,
   lostCluster,
   podAdditions,
   upgradeAndRestore,

@@ -86,6 +86,7 @@ describe('npm test', () => {
       'disaster',
       'lost-cluster',
       'storage-grows',
+      'wal-budget',
       'zones',
       'member-stopped',
       'degraded-intermittent',
