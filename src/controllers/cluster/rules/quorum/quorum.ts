@@ -200,10 +200,11 @@ function isRetryingAfterCrash({ cluster }: Observed, m: ObservedMember): boolean
   return lastCrashOf(m) !== undefined && availableConditionOf(cluster.status)?.reason === 'QuorumLost';
 }
 
-/** The advice for voters that lack memory or space, with that cause. It does not wait for a second crash. */
+const hasCurableCrash = (m: ObservedMember): boolean => isCurable(unresolvedCrashOf(m));
+
+/** The advice for voters whose crash has a known cure, with that cause. It does not wait for a second crash. */
 function crashAdvice(o: Observed, { voters }: QuorumCount): string | undefined {
-  const crashed = voters.filter((m) => isCurable(unresolvedCrashOf(m)));
-  const crashes = explainCrashes(o, crashed);
+  const crashes = explainCrashes(o, voters.filter(hasCurableCrash));
   return crashes && `${crashes.action} ${crashes.cause}`;
 }
 
@@ -278,6 +279,8 @@ function adoptDepartingClaimAdvice(o: Observed): string | undefined {
 function stallOnQuorumLoss(o: Observed, count: QuorumCount): Held {
   const { voters } = count;
   const down = voters.filter((m) => !m.answer.reachable);
+  const crashes = down.length > 1 && down.every(hasCurableCrash) ? explainCrashes(o, down) : undefined;
+  if (crashes !== undefined) return quorumLost(o, count, crashes.cause, crashes.action);
   const state = down.every(awaitsRemount) ? 'wait for their failed volumes' : 'do not answer';
   const who =
     down.length === 1
@@ -294,10 +297,10 @@ function stallOnQuorumLoss(o: Observed, count: QuorumCount): Held {
 function quorumLost(o: Observed, count: QuorumCount, cause: string, advice: string): Held {
   const inMemory = count.voters.some((m) => isInMemory(o, m));
   const damage = describeDamage(count.voters).map((clause) => `Also, ${clause}.`);
-  const otherwise = inMemory ? 'Delete no Pod: the data is in its memory.' : lastResortAdvice(o);
+  const actions = inMemory ? ['Delete no Pod: the data is in its memory.', advice] : [advice, lastResortAdvice(o)];
   return stalled('QuorumLost', ['The cluster accepts no writes: quorum is lost.', cause, ...damage].join(' '), {
     next: `${describeQuorumCondition(count)} The operator deletes nothing.`,
-    action: otherwise === undefined ? advice : `${advice} ${otherwise}`,
+    action: actions.filter((each) => each !== undefined).join(' '),
     ...lacksQuorum,
   });
 }
