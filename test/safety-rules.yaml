@@ -1154,3 +1154,5 @@ test/unit/controllers/cluster/rules/disk-outages.test.ts:
   - no policy acts on volumes that are only full or read-only
 test/unit/controllers/cluster/observe/crash-log.test.ts:
   - a failing volume is no proof of damaged files
+test/unit/controllers/cluster/rules/slow-starts.test.ts:
+  - a Pod that waits for Kubernetes is no reason to revert the spec

@@ -1,6 +1,7 @@
 // A changed spec reaches three members, or five, one at a time, under a writer, and labels without a restart; changes
 // that are wrong stop at the first member and are mended by changing the spec again; a single member is changed without
 // an outage.
+import type { Reason } from '../../src/crd/reasons.ts';
 import { checkMembers, checkSameMembers } from '../support/e2e/check.ts';
 import {
   applyCluster,
@@ -59,7 +60,11 @@ export const changeThatFails: Scenario = {
       { etcd: { extraArgs: { 'no-such-flag': 'x' } } },
       { words: 'flag provided but not defined', left: 2 },
     );
-    await wrong(run, { resources: { requests: { cpu: '1000' } } }, { words: 'Insufficient cpu', left: 2 });
+    await wrong(
+      run,
+      { resources: { requests: { cpu: '1000' } } },
+      { words: 'Insufficient cpu', left: 2, reason: 'RollingOut' },
+    );
     await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 3);
   },
@@ -119,11 +124,11 @@ async function changed(run: ScenarioRun, spec: ClusterSpecInput): Promise<void> 
 async function wrong(
   run: ScenarioRun,
   spec: ClusterSpecInput,
-  { words, left }: { words: string; left: number },
+  { words, left, reason = 'RolloutStalled' }: { words: string; left: number; reason?: Reason },
 ): Promise<void> {
   const before = await memberPods(run, 'etcd');
   await applyCluster(run, 'etcd', { size: 3, ...spec });
-  await waitForPlan(run, 'etcd', 'RolloutStalled');
+  await waitForPlan(run, 'etcd', reason);
   // A kubelet first tells that the old container has ended.
   const status = await untilCluster(run, 'etcd', `to say "${words}"`, ({ status: seen }) => {
     const message = seen?.plan?.message ?? '';

@@ -5,6 +5,7 @@ import type { V1ContainerStatus } from '@kubernetes/client-node';
 import { annotations } from '../../crd/labels.ts';
 import { missingPodUserMessage } from '../../crd/helpers/pod-security.ts';
 import { findPodCondition, type Pod, type Raw } from '../../kube/objects.ts';
+import { podStartTimeoutMs } from '../../values/platform-times.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
@@ -69,23 +70,29 @@ export function agentWaitOf(pod: Pod, steps: Steps): AgentWait | undefined {
   });
 }
 
-/** When an agent Pod began to wait: at the end of its last finished container, or else at its creation. */
-function waitStartOf({ metadata }: Pod, last: Status | undefined): number | undefined {
-  const time = last === undefined ? metadata?.creationTimestamp : last.state?.terminated?.finishedAt;
+/** When an agent Pod began to wait: at the end of its last finished container, or else at the last step of its start. */
+function waitStartOf(pod: Pod, last: Status | undefined): number | undefined {
+  if (last === undefined) return lastStartProgressOf(pod);
+  const time = last.state?.terminated?.finishedAt;
   return time ? parseTimeMs(time) : undefined;
+}
+
+/** When the Pod was created, or last finished a step of its start: it got a node, its volumes, or was initialized. */
+export function lastStartProgressOf(pod: Pod): number | undefined {
+  const done = ['PodScheduled', 'PodReadyToStartContainers', 'Initialized']
+    .map((type) => findPodCondition(pod, type))
+    .filter((condition) => condition?.status === 'True');
+  const times = [pod.metadata?.creationTimestamp, ...done.map((condition) => condition?.lastTransitionTime)];
+  const known = times.flatMap((time) => (time ? parseTimeMs(time) : []));
+  return known.length === 0 ? undefined : Math.max(...known);
 }
 
 /** The hash of the settings that an agent Pod was built with, from its annotation. */
 export const settingsHashOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
 
-/**
- * How long an agent Pod can wait to start before it is overdue. A node group that grows on demand needs some minutes.
- */
-const startTimeoutMs = 300_000;
-
-/** Whether an agent Pod has waited for `startTimeoutMs` or longer for a container to start. */
+/** Whether an agent Pod has waited for `podStartTimeoutMs` or longer for a container to start. */
 export const isStartOverdue = ({ since }: Pick<AgentWait, 'since'>, now: number): boolean =>
-  since !== undefined && now - since >= startTimeoutMs;
+  since !== undefined && now - since >= podStartTimeoutMs;
 
 /** Why a waiting agent Pod does not start its next container. Empty during a normal start. */
 export function describeWaitProblem(wait: AgentWait, now: number): string {
@@ -107,7 +114,7 @@ export const foreignContainerProblem = (pod: Pod, steps: Steps): string | undefi
  * The init container of another tool that ours wait for. A native sidecar blocks only until it has started, and ends
  * with the Pod.
  */
-function blockingForeignContainer(pod: Pod, steps: Steps): Status | undefined {
+export function blockingForeignContainer(pod: Pod, steps: Steps): Status | undefined {
   const sidecars = (pod.spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   const hadTurn = (status: Status): boolean =>
     sidecars.some(({ name }) => name === status.name)

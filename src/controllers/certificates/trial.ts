@@ -5,6 +5,7 @@
 import type { CertificateFacts } from '../../pki/certificate.ts';
 import { isRenewalOverdue } from '../../pki/renewal.ts';
 import { hash } from '../../values/hash.ts';
+import { kubeletSyncMs } from '../../values/platform-times.ts';
 import type { FailedCertificateTrial, MemberTlsProbe, ObservedCertificates, CertificateTrial } from './observed.ts';
 import { serverLeaf } from './wanted.ts';
 
@@ -21,8 +22,6 @@ export type CertificateTrialStep<D> =
       readonly isLate?: true;
     };
 
-/** The time within which a kubelet refreshes the files of a mounted Secret, also if nothing tells it to. */
-const kubeletSyncMs = 90_000;
 /** How long a canary member gets to serve the new certificate. */
 const trialTimeoutMs = 2 * kubeletSyncMs;
 const hourMs = 3_600_000;

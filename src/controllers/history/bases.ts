@@ -8,6 +8,7 @@ import { isMarkedForRediscovery } from '../../crd/helpers/origin.ts';
 import { exponentialDelayMs } from '../../values/backoff.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
+import { podStartTimeoutMs } from '../../values/platform-times.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import {
   baseIntervalMs,
@@ -108,7 +109,7 @@ function needsOf(o: ObservedHistory): readonly BaseNeed[] {
 function isRecorderStarting(o: ObservedHistory): boolean {
   if (stateForCurrentCluster(o)?.newestBase !== undefined) return false;
   const pod = currentRecorderOf(o);
-  return pod === undefined || isAboutToBeReplaced(o, pod) || podAgeMs(pod, o.now) < 300_000;
+  return pod === undefined || isAboutToBeReplaced(o, pod) || podAgeMs(pod, o.now) < podStartTimeoutMs;
 }
 
 /**

@@ -91,8 +91,8 @@ export const personReasons = {
     'Fix the cause in the message: the operator retries. An EtcdOperation of type CheckIntegrity compares by full hashes. `integrity.checkAtBoot: false` continues without a comparison, and restarts the members.',
   ),
   RolloutStalled: person(
-    'A change of the spec or version does not work. The rollout has stopped.',
-    'Fix or revert the spec. The rollout then continues.',
+    'A change of the spec or version does not work, or a new Pod does not start. The rollout has stopped.',
+    'If etcd exits, or the kubelet refuses the Pod, fix or revert the spec. Otherwise give the Pod what it waits for: a node, its volume or its image. The rollout then continues.',
   ),
   NewMemberStuck: person(
     'A new member does not start. Members that run keep running.',

@@ -11,6 +11,7 @@ import { describeWaitProblem } from '../../controllers/agent-pod/state.ts';
 import { labels } from '../../crd/labels.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { Pod } from '../../kube/objects.ts';
+import { podStartTimeoutMs } from '../../values/platform-times.ts';
 import { namespaceFlagOf, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
 import { destinationOf } from './saved-cluster.ts';
@@ -103,12 +104,9 @@ function inventoryPod(cluster: EtcdCluster, program: AgentProgram): Pod {
   });
 }
 
-/** How long the plugin waits for the start of the Pod that lists backups. */
-const startTimeoutMs = 120_000;
-
 /** Polls an agent Pod until it reports success. Throws a CliError if it fails, or does not start in time. */
 async function waitForAgentSuccess(read: () => Promise<Pod>): Promise<void> {
-  for (const deadline = Date.now() + startTimeoutMs; ; await delay(1_000)) {
+  for (const deadline = Date.now() + podStartTimeoutMs; ; await delay(1_000)) {
     const { answer, end, wait } = observeAgentPod(await read(), '', [agentContainer]);
     if (answer?.ok === true) return;
     if (answer !== undefined) throw new CliError(answer.message);

@@ -20,6 +20,7 @@ import {
   raftIndexOf,
 } from './members.ts';
 import { hasSameSpec, isOutdated, membersToUpdate } from './outdated.ts';
+import { awaitsPlatform, isPodStartOverdue } from './pod-start.ts';
 import { isDefragmenting, readAllowanceMs } from './space.ts';
 import { downTimer, hasTimerLasted, timerStartedAt, stuckTimer, unstartedTimer } from './timers.ts';
 
@@ -121,10 +122,7 @@ export function specNeverRan(o: Observed, m: ObservedMember): boolean {
 /** etcd ended without an error, so the kubelet starts it again. The kubelet can wait for some minutes before that. */
 const exitedCleanly = ({ container }: PodFacts): boolean => container.end?.code === 0;
 
-/**
- * No member has started with this spec, for longer than scheduling, attaching a volume and pulling an image usually
- * take.
- */
+/** No member has started with this spec for 20 s. The cause can also be a slow platform: see `awaitsPlatform`. */
 export const specFailsToStart = (o: Observed, m: ObservedMember): boolean =>
   specNeverRan(o, m) && hasTimerLasted(o, unstartedTimer(m), normalRestartMs);
 
@@ -138,9 +136,19 @@ const isRollingOut = (o: Observed, m: ObservedMember): boolean =>
 
 /** Whether a voter is not back after its rollout, but only for as long as a restart usually takes. */
 export const isRestarting = (o: Observed, m: ObservedMember): boolean =>
-  isAwaitedAfterRollout(o, m) && (!hasTimerLasted(o, unstartedTimer(m), normalRestartMs) || mayBeLoadingDatabase(o, m));
+  isAwaitedAfterRollout(o, m) &&
+  (!hasTimerLasted(o, unstartedTimer(m), normalRestartMs) || isStartProgressing(o, m) || mayBeLoadingDatabase(o, m));
 
-/** How long the restart of a member in a rollout usually takes. */
+/** Whether the Pod waits for Kubernetes and is not overdue, or its first process has only just started. */
+function isStartProgressing(o: Observed, m: ObservedMember): boolean {
+  if (m.pod === undefined || isOnDeadNode(o, m)) return false;
+  if (awaitsPlatform(m)) return !isPodStartOverdue(o, m);
+  const { container, resources } = m.pod;
+  const isFirst = container.state === 'running' && (container.end === undefined || exitedCleanly(m.pod));
+  return isFirst && Math.abs(o.now - (resources?.startedAt ?? 0)) < normalRestartMs;
+}
+
+/** How long the restart of a member in a rollout usually takes, without the waits for Kubernetes. */
 const normalRestartMs = 20_000;
 
 /**

@@ -60,12 +60,6 @@ export const awaitsTicket = (m: ObservedMember): boolean =>
 export const isReadyToStart = (m: ObservedMember): boolean => awaitsTicket(m) && m.service !== undefined;
 
 /**
- * The time for a new member to get ready to start: longer than scheduling, binding a volume and pulling an image
- * usually take.
- */
-export const readyTimeoutMs = 300_000;
-
-/**
  * A voter is healthy if it answers linearizable reads: it is connected to a quorum. A learner is healthy if it knows a
  * leader.
  */

@@ -15,13 +15,13 @@ import {
   isReadyToStart,
   isVoter,
   neverJoined,
-  readyTimeoutMs,
   voterCount,
 } from './members.ts';
 import { discardCause, isPreparingSuccessor } from './rebalance.ts';
 import { hasTimerLasted, strandedTimer } from './timers.ts';
 import { specProblems } from './wanted.ts';
 import { activeVoterCount, canVoteBeforeServing } from './announcement.ts';
+import { isPodStartOverdue, isUnschedulable } from './pod-start.ts';
 
 /** The number of all voters, and of those that acknowledge writes. */
 const voterCounts = (o: Observed) => ({ voters: voterCount(o), healthy: activeVoterCount(o) });
@@ -60,19 +60,9 @@ export function hasOtherClaim(o: Observed, { claim }: ObservedMember): boolean {
   return claim.storageHash !== storageHash(o.cluster.spec);
 }
 
-/**
- * Whether a new member is still not ready to start after `readyTimeoutMs`. A person must act: no node, volume or image
- * comes by itself. After a correction there is a new Pod, and the time starts again.
- */
+/** Whether a new member is not ready to start, and gets no further. A person must act then. */
 export const isNewMemberOverdue = (o: Observed, m: ObservedMember): boolean =>
-  !isReadyToStart(m) && o.now - (m.pod?.createdAt ?? o.now) >= readyTimeoutMs;
-
-/**
- * Whether the Pod has been unschedulable for 30 s. The scheduler sometimes needs a moment, for example for Pods that
- * are still terminating.
- */
-export const isUnschedulable = (o: Observed, { pod }: ObservedMember): boolean =>
-  pod?.unschedulableSince !== undefined && o.now - pod.unschedulableSince >= 30_000;
+  !isReadyToStart(m) && isPodStartOverdue(o, m);
 
 /**
  * Whether a new member cannot start: its Pod gets no node, or the kubelet reports an error. Only a person or an

@@ -4,6 +4,7 @@
 import type { RebalanceAttempt } from '../../../crd/schema/placement.ts';
 import { defaultRebalanceDelayMs } from '../../../process/settings.ts';
 import { memoizeByObject } from '../../../values/memo.ts';
+import { podStartTimeoutMs } from '../../../values/platform-times.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { hasSuspectData } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -13,7 +14,7 @@ import { openIncidentOf } from './degraded/incidents.ts';
 import { isDown } from './down.ts';
 import { isRemoved } from './identity.ts';
 import { detailedMemberProblem } from './member-problems.ts';
-import { isHealthy, isOnDeadNode, isReadyToStart, isVoter, readyTimeoutMs, voterCount, voters } from './members.ts';
+import { isHealthy, isOnDeadNode, isReadyToStart, isVoter, voterCount, voters } from './members.ts';
 import { isOutdated } from './outdated.ts';
 import { colocatedWith, maxVotersPerDomain, placeOf } from './placement.ts';
 import { isDowngrading } from './upgrade-path.ts';
@@ -79,7 +80,7 @@ function preparationState(
   attempt: RebalanceAttempt,
   successor: ObservedMember | undefined,
 ): RebalanceState {
-  const startupMs = successor?.pod?.node === undefined ? 0 : readyTimeoutMs;
+  const startupMs = successor?.pod?.node === undefined ? 0 : podStartTimeoutMs;
   const until = parseTimeMs(attempt.startTime) + rebalanceDelayMs(o) + startupMs;
   if (o.now < until) return { kind: 'Preparing', until, successor };
   const problem = successor === undefined ? 'it does not exist' : detailedMemberProblem(o, successor);

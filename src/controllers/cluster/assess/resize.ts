@@ -3,6 +3,7 @@
 // stays. Why: docs/decisions/0025-resizes-in-place.md
 import { hash } from '../../../values/hash.ts';
 import { memoizeByObject } from '../../../values/memo.ts';
+import { podResizeTimeoutMs } from '../../../values/platform-times.ts';
 import { formatBytes, isQuantityBelow, wholeQuantity } from '../../../values/quantity.ts';
 import {
   flattenResources,
@@ -216,7 +217,7 @@ function resizeGivenUpReason({ now }: Observed, { open, unfinished }: ResourceFa
   const waitedMs = now - (open?.sentAt ?? now);
   if (unfinished?.reason === 'Infeasible' && waitedMs >= staleConditionMs)
     return `the node is too small for the resize${formatKubeletReason(unfinished)}`;
-  return waitedMs < resizeTimeoutMs
+  return waitedMs < podResizeTimeoutMs
     ? undefined
     : `the resize did not end in 2 minutes${formatKubeletReason(unfinished)}`;
 }
@@ -232,5 +233,3 @@ export function formatKubeletReason(unfinished: ResourceFacts['unfinished']): st
 
 /** How long after an in-place resize the condition of the Pod can still be the answer to an earlier one. */
 const staleConditionMs = 10_000;
-/** How long the kubelet gets for an in-place resize, before the member gets a new Pod instead. */
-const resizeTimeoutMs = 120_000;

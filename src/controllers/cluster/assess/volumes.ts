@@ -7,6 +7,7 @@ import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { volumeBytesWithoutWAL } from '../../../etcd/arguments.ts';
 import type { Raw } from '../../../kube/objects.ts';
 import { memoizeByObjectAndKey, memoizeByObject } from '../../../values/memo.ts';
+import { onlineResizeTimeoutMs, expansionTimeoutMs } from '../../../values/platform-times.ts';
 import { formatBytes, wholeQuantity } from '../../../values/quantity.ts';
 import type { ClaimFacts } from '../observed/claim.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -75,12 +76,6 @@ export const isSizeRequested = (spec: EtcdClusterSpec, { requested = 0 }: ClaimF
  */
 export const awaitsNewPod = ({ claim, pod }: ObservedMember): boolean =>
   claim?.growth?.fileSystemSince !== undefined && (pod?.createdAt ?? 0) <= claim.growth.fileSystemSince;
-
-/**
- * How long to wait for the file system to grow without a new Pod. If the driver can grow the file system of a Pod that
- * runs, the kubelet does so within two minutes.
- */
-const onlineResizeTimeoutMs = 180_000;
 
 /**
  * Whether to wait for the kubelet to grow a volume's file system without a new Pod: that wait has timed out for no
@@ -157,9 +152,6 @@ export function isExpansionFailing(o: Observed, m: ObservedMember): boolean {
 /** Whether a PVC expansion has lasted longer than `expansionTimeoutMs`, and does not just wait for a new Pod. */
 const isExpansionStuck = (o: Observed, m: ObservedMember): boolean =>
   hasTimerLasted(o, growingTimer(m), expansionTimeoutMs) && !awaitsNewPod(m);
-
-/** After this time a PVC expansion counts as stuck. A driver that works needs less time. */
-const expansionTimeoutMs = 600_000;
 
 /** Names a StorageClass for a message: `StorageClass fast`, or `no StorageClass`. */
 const formatStorageClass = (className: string): string =>

@@ -4,15 +4,18 @@
 import { labels } from '../../../crd/labels.ts';
 import { compareVersionStrings } from '../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../etcd/versions.ts';
+import { podStartTimeoutMs } from '../../../values/platform-times.ts';
 import { formatShortList } from '../../../values/sentence.ts';
 import { healthyVoters, isVoter, formatMemberNames, voterCount } from '../assess/members.ts';
 import { activeUpgradePath } from '../assess/upgrade-path.ts';
 import { desiredImage } from '../desired/container.ts';
 import { imagePodHash } from '../desired/image-pod.ts';
+import { imagePodName } from '../desired/names.ts';
 import { podHashesOf } from '../desired/pod.ts';
-import type { ImageFacts, ImagePodFacts } from '../observed/image-pod.ts';
+import { hasPullTimedOut, type ImageFacts, type ImagePodFacts } from '../observed/image-pod.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
+import { kubectl } from './commands.ts';
 import { stalled, wait, type RuleVerdict } from './rule.ts';
 
 /**
@@ -28,14 +31,27 @@ export function imageGate(o: Observed, members: readonly ObservedMember[] = o.me
   return (
     waitForFailedImagePod(o, current) ??
     stallOnImageProblems(current.flatMap(imageProblemsOf)) ??
+    stallOnOverduePull(o, current) ??
     wait(
       'PullingImages',
       `The operator pulls and checks the new images on the nodes of ${formatMemberNames(unseen)}.`,
-      {
-        next: 'No member restarts before that.',
-      },
+      { next: ['No member restarts before that.', ...current.flatMap(describePullTimeouts).slice(0, 1)].join(' ') },
     )
   );
+}
+
+const describePullTimeouts = ({ imagePod }: ObservedMember): readonly string[] =>
+  (imagePod?.images ?? []).filter(hasPullTimedOut).map(({ trouble = '' }) => `The kubelet tries again: ${trouble}.`);
+
+/** Stalls if an image Pod has made no progress for minutes, as with a registry that does not answer. */
+function stallOnOverduePull(o: Observed, members: readonly ObservedMember[]): RuleVerdict | undefined {
+  const m = members.find(({ imagePod }) => o.now - (imagePod?.progressedAt ?? o.now) >= podStartTimeoutMs);
+  if (m === undefined) return undefined;
+  const message = `No member restarts: ${m.pod?.node ?? ''} has not pulled and started the new image for minutes.`;
+  return stalled('RolloutStalled', message, {
+    next: describePullTimeouts(m)[0] ?? 'The rollout continues when it has.',
+    action: `Check the way from the node to the registry. ${kubectl(o, `describe pod ${imagePodName(m.name)}`)} has the Events.`,
+  });
 }
 
 /**
@@ -95,7 +111,7 @@ function imagePodAdvice({ isUnscheduled, hasNoRoom }: ImagePodFacts, node: strin
 /** The unusable images that the image check Pod has found on this member's node. */
 const imageProblemsOf = ({ pod, imagePod }: ObservedMember): readonly ImageProblem[] =>
   (imagePod?.images ?? []).flatMap((image) => {
-    const text = describeImageProblem(image);
+    const text = hasPullTimedOut(image) ? undefined : describeImageProblem(image);
     return text === undefined ? [] : [{ node: pod?.node ?? '', version: image.version, message: text }];
   });
 

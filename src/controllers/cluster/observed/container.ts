@@ -4,6 +4,7 @@ import { missingPodUserMessage } from '../../../crd/helpers/pod-security.ts';
 import { findPodCondition, type Pod } from '../../../kube/objects.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { blockingForeignContainer, foreignContainerProblem, lastStartProgressOf } from '../../agent-pod/state.ts';
 import { containersOf } from '../desired/container.ts';
 import { ticketName } from '../desired/names.ts';
 import { endCauseOf, lastLogMessage, type EndCause } from './crash-log.ts';
@@ -56,7 +57,28 @@ function factsOfContainerState(
   if (why?.reason === 'CrashLoopBackOff') return crashLoopFacts(why.message ?? '', last);
   if (isTicketMissing(pod, why))
     return { state: pod.status?.podIP === undefined ? 'pending' : 'awaitsTicket', message: '' };
-  return { state: 'pending', message: pendingMessage(pod, why), ...(isNormalWait(why) ? {} : { blocked: true }) };
+  return { state: 'pending', ...waitFacts(pod, why) };
+}
+
+/** Why the etcd container has not started, and whether that is an error. */
+function waitFacts(pod: Pod, why: WaitingState | undefined): Omit<ContainerFacts, 'state'> {
+  const problem = isNormalWait(why) ? foreignContainerProblem(pod, ['etcd']) : pendingMessage(pod, why);
+  if (problem === undefined) return { message: creationWaitMessage(pod) };
+  return { message: problem, blocked: true, ...(isTimeout(problem) && { timedOut: true }) };
+}
+
+/** Whether an error of the kubelet is a timeout or a rate limit: of the registry, the runtime or the API server. */
+export const isTimeout = (message: string): boolean =>
+  /i\/o timeout|handshake timeout|timeout (exceeded|awaiting)|timed out|deadline exceeded|context canceled|pull QPS exceeded|too ?many ?requests|RegistryUnavailable/i.test(
+    message,
+  );
+
+/** See `PodFacts.progressedAt`. In a change of the image, the start begins when the former container has ended. */
+export function startProgressOf(pod: Pod): number | undefined {
+  const { state, lastState } = { ...containerStatuses(pod).find((c) => c.name === 'etcd') };
+  if (state?.running !== undefined || state?.terminated !== undefined) return undefined;
+  const times = [lastStartProgressOf(pod), containerEndOf({ ...lastState?.terminated }).at].flatMap((at) => at ?? []);
+  return times.length === 0 ? undefined : Math.max(...times);
 }
 
 /**
@@ -94,7 +116,6 @@ interface WaitingState {
 /** Why a container has not started, for the status. */
 function pendingMessage(pod: Pod, why: WaitingState | undefined, container = 'etcd'): string {
   const { reason = '', message = '' } = why ?? {};
-  if (isNormalWait(why)) return creationWaitMessage(pod);
   if (imagePullReasons.has(reason)) return pullFailureMessage(imageOf(pod, container), reason, message);
   return missingPodUserMessage(message) ?? joinReasonAndMessage(reason, message);
 }
@@ -144,7 +165,9 @@ const formatCannotPull = (image: string): string =>
  * own message each time.
  */
 export const withEarlierDetails = (now: ContainerFacts, before: ContainerFacts): ContainerFacts =>
-  now.state === 'pending' ? { ...now, message: stableMessage(now.message, before.message) } : now;
+  now.state === 'pending' && stableMessage(now.message, before.message) !== now.message
+    ? { ...now, message: before.message, ...(before.timedOut && { timedOut: true }) }
+    : now;
 
 /**
  * Keeps the message of the last observation if the new one is the same without details. Else the status would change
@@ -193,9 +216,12 @@ function creationWaitMessage(pod: Pod): string {
   if (unscheduled !== undefined) return unscheduled;
   const node = pod.spec?.nodeName;
   if (node === undefined) return `its Pod waits for the scheduler ${schedulerOf(pod)}`;
-  if (findPodCondition(pod, 'PodReadyToStartContainers')?.status !== 'False')
-    return `its container is being created on ${node}`;
-  return `${node} sets up its volume and network; if that lasts, \`kubectl describe pod ${pod.metadata?.name ?? ''}\` says why`;
+  if (findPodCondition(pod, 'PodReadyToStartContainers')?.status === 'False')
+    return `${node} sets up its volume and network; if that lasts, \`kubectl describe pod ${pod.metadata?.name ?? ''}\` says why`;
+  const init = blockingForeignContainer(pod, ['etcd']);
+  return init === undefined
+    ? `its container is being created on ${node}`
+    : `it waits for the init container ${init.name}`;
 }
 
 /**
@@ -225,6 +251,8 @@ export interface ContainerFacts {
   readonly message: string;
   /** The kubelet has tried to create the container, and reports an error. */
   readonly blocked?: true;
+  /** That error is a timeout or a rate limit, so the next attempt can succeed. */
+  readonly timedOut?: true;
   /** How etcd ended last. Absent: it has not ended in this Pod, or its next start waits for something else. */
   readonly end?: ContainerEnd;
   /** How often the kubelet has restarted it in this Pod, also for a new image. Absent: never. */

@@ -4,7 +4,7 @@ import { annotations } from '../../../crd/labels.ts';
 import type { Pod } from '../../../kube/objects.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { hasAgentEnded, foreignContainerProblem } from '../../agent-pod/state.ts';
+import { hasAgentEnded, foreignContainerProblem, lastStartProgressOf } from '../../agent-pod/state.ts';
 import { containersOf, hasReplacedImage, writtenImage } from '../desired/container.ts';
 import { versionOfContainer } from '../desired/image-pod.ts';
 import {
@@ -14,6 +14,8 @@ import {
   stableMessage,
   oneShotContainerProblem,
   unscheduledMessage,
+  isTimeout,
+  containerEndOf,
 } from './container.ts';
 
 /**
@@ -25,6 +27,7 @@ export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: ImagePodL
   return withoutUndefined<ImagePodFacts>({
     uid,
     ...timesOf(pod),
+    progressedAt: hasAgentEnded(pod, versionContainerNames(pod)) ? undefined : imagePodProgressOf(pod),
     deleting: deletionTimestamp !== undefined || !ownerReferences.some((owner) => owner.uid === beside?.metadata?.uid),
     podHash: imagePodHash(pod),
     ...failureOf(pod),
@@ -41,6 +44,15 @@ export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: ImagePodL
  */
 const imagePodHash = (pod: Pod): string =>
   writtenImage(pod, 'check-v2') === undefined ? (pod.metadata?.annotations?.[annotations.podHash] ?? '') : '';
+
+/** See `ImagePodFacts.progressedAt`. The images are pulled one after another, so each checked one is progress. */
+function imagePodProgressOf(pod: Pod): number {
+  const ends = containerStatuses(pod).map(({ state }) => containerEndOf({ ...state?.terminated }).at ?? 0);
+  return Math.max(lastStartProgressOf(pod) ?? 0, ...ends);
+}
+
+/** Whether the image has not printed its version because of a timeout, which says nothing about the image. */
+export const hasPullTimedOut = ({ trouble }: ImageFacts): boolean => trouble !== undefined && isTimeout(trouble);
 
 /** When an image Pod was created, and since when the operator tries to run one. */
 function timesOf({ metadata }: Pod): Pick<ImagePodFacts, 'createdAt' | 'triedSince'> {
@@ -148,6 +160,8 @@ export interface ImagePodFacts {
    * epoch.
    */
   readonly triedSince: number;
+  /** When the Pod last made progress; milliseconds since the epoch. Absent once it has ended. */
+  readonly progressedAt?: number;
   readonly deleting: boolean;
   readonly podHash: string;
   /** Why the Pod has ended before its work: the kubelet rejected or evicted it, for example. */

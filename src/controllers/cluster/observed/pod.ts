@@ -7,7 +7,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { etcdContainerName, hasReplacedImage, dataVolumeName } from '../desired/container.ts';
 import type { Role } from '../desired/names.ts';
 import { tlsOfPod, type PodTLS } from '../desired/tls.ts';
-import { containerFacts, hasEnded, containerStateByName, type ContainerFacts } from './container.ts';
+import { containerFacts, hasEnded, containerStateByName, type ContainerFacts, startProgressOf } from './container.ts';
 import { unreservedMetadata, orphanFacts } from './metadata.ts';
 import { resourceFacts, type ResourceFacts } from './resources.ts';
 
@@ -16,6 +16,8 @@ export interface PodFacts {
   readonly uid: string;
   /** Milliseconds since the epoch. Absent in dumps of older operators. */
   readonly createdAt?: number;
+  /** While the container has not started: when its start last made progress; milliseconds since the epoch. */
+  readonly progressedAt?: number;
   readonly deleting: boolean;
   /** Where the data of the member is. Absent in dumps of older operators. */
   readonly medium?: 'Disk' | 'Memory';
@@ -85,6 +87,7 @@ export function podFacts(pod: Pod): PodFacts {
   return withoutUndefined<PodFacts>({
     uid,
     createdAt: creationTimestamp === undefined ? undefined : parseTimeMs(creationTimestamp),
+    progressedAt: startProgressOf(pod),
     deleting: deletionTimestamp !== undefined,
     medium: storageMediumOf(pod),
     needsProbes: needsProbes(pod),

@@ -11,6 +11,7 @@ import { reasons } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { durationMs } from '../../../values/duration.ts';
 import { deepEqual } from '../../../values/deep-equal.ts';
+import { podStartTimeoutMs } from '../../../values/platform-times.ts';
 import { isJustCreated, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { chooseSnapshotMember } from '../../agent-pod/member.ts';
@@ -188,16 +189,13 @@ function planCreateAgent(o: ObservedSnapshot, asked: SnapshotRequest, work: Agen
     return waitingPlan('HeldByCorrupt', 'The members have different data, and no majority has the same.');
   if (program === undefined) return waitingPlan('UnknownImage', 'The operator does not know its own image.');
   const pods = snapshotAgentPods({ snapshot, spec: cluster.spec, program, name, content: work.content, task });
-  const lifetime = { startsAt: o.now, endsAt: o.now + durationMs(snapshot.spec.timeout) + podStartAllowanceMs };
+  const lifetime = { startsAt: o.now, endsAt: o.now + durationMs(snapshot.spec.timeout) + podStartTimeoutMs };
   const certificate = member.hasTLS ? { certificate: { cluster: snapshot.spec.clusterName, ...lifetime } } : {};
   const plan = workingPlan(work, '', [{ kind: 'CreateAgent', ...pods, ...certificate }]);
   // Before the first byte is stored: otherwise nothing would say where to look for it.
   const incomplete = locationOf(asked, snapshotObjectNames(task).manifest);
   return { ...plan, progress: { ...plan.progress, incomplete } };
 }
-
-/** Extra lifetime of the agent's certificate: a node that grows on demand needs some minutes. */
-const podStartAllowanceMs = 300_000;
 
 /**
  * The agent's task. Undefined if the cluster was never created. `agent`: the name of its Pod, and of the Secret with

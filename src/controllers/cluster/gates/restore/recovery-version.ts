@@ -5,6 +5,7 @@
 import { supportsRevisionJump } from '../../../../etcd/restore.ts';
 import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import { minorOf, minors } from '../../../../etcd/versions.ts';
+import { imagePullRetryMs } from '../../../../values/platform-times.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { desiredImage } from '../../desired/container.ts';
 import { restorePodHash } from '../../desired/restore-pod.ts';
@@ -51,9 +52,6 @@ export function reconcileRecoveryVersion(o: Observed, record: Bootstrap, m: Obse
   return (isOpen ? reviseRecoveryVersion(o, record, m, own) : undefined) ?? latchStartVersion(o, record, m, own);
 }
 
-/** How long a recovery waits for the image of the later patch. A kubelet tries about four times meanwhile. */
-const imagePullTimeoutMs = 120_000;
-
 /** Follows a changed spec, or falls back to the version of the data if the image is refused or cannot be pulled. */
 function reviseRecoveryVersion(
   o: Observed,
@@ -69,7 +67,7 @@ function reviseRecoveryVersion(
   const since = lacksImageSince(o, record, m);
   if (since === undefined) return undefined;
   const why = `the image ${image} cannot be pulled`;
-  const until = since + imagePullTimeoutMs;
+  const until = since + imagePullRetryMs;
   if (o.now >= until) return recordRecoveryVersion(record, own, `The operator waits no longer: ${why}.`);
   return wait('RecoveringQuorum', `The cluster does not continue yet: ${why}.`, {
     next: `At ${rfc3339(until)} the operator goes on with etcd ${own}, which cannot skip revisions. You must then restart the clients that watch keys.`,

@@ -23,7 +23,13 @@ import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { lacksAdvertisedNodePort } from '../../assess/client-service.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
 import { isDownInCrashLoop } from '../../assess/crashes.ts';
-import { caughtUpLagEntries, isDown, isRestarting, specFailsToStart } from '../../assess/down.ts';
+import {
+  caughtUpLagEntries,
+  isDown,
+  isRestarting,
+  specFailsToStart,
+  isAwaitedAfterRollout,
+} from '../../assess/down.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import {
   reachableAnswerOf,
@@ -43,12 +49,13 @@ import { isRestartRequested, formatRestartRequester, formatRestartReason } from 
 import { downTimer, hasTimerLasted, unhealthyTimer } from '../../assess/timers.ts';
 import { formatChangedFields, trialOf } from '../../assess/trial.ts';
 import { detailedMemberProblem } from '../../assess/member-problems.ts';
+import { awaitsPlatform, isPodStartOverdue } from '../../assess/pod-start.ts';
 import { replaceFaultyMemberAdvice } from '../../gates/disk-faults.ts';
 import { downgradeTo, nextVersionOf } from '../../assess/upgrade-path.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { transferLeadershipBefore } from '../../gates/leader-transfer.ts';
 import { imageGate, formatImageTrial } from '../../gates/images.ts';
-import { isReplacedForSpec, leavingMembers } from '../../gates/leaving.ts';
+import { isReplacedForSpec, leavingMembers, departureOf } from '../../gates/leaving.ts';
 import { finishResize, startSafeResize, startDisruptiveResize } from '../../gates/resize.ts';
 import {
   waitForBudget,
@@ -67,6 +74,7 @@ import { stepsToUpdate, type EndPod, dryRunNextPod } from '../../steps/member.ts
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { isStartAwaited } from '../../assess/starts.ts';
+import { podStartAdvice } from '../../gates/pod-start.ts';
 import { isWithdrawnToStop, withdrawBeforeStop } from '../../gates/withdrawal.ts';
 
 /** The rule for the rolling update of members to the current spec and etcd version. */
@@ -161,8 +169,22 @@ function waitForLastRestart(o: Observed, voters: readonly ObservedMember[]): Rul
     return stalled('RolloutStalled', `${why} ${formatUnreadyMembers(o, wrong)}.`, { action });
   }
   const last = voters.filter((m) => isPodChanging(m) || isRestarting(o, m));
-  if (last.length === 0) return undefined;
-  return wait('RollingOut', `All members have the new spec. The rollout waits for ${formatUnreadyMembers(o, last)}.`);
+  if (last.length === 0) return stallOnOverdueStart(o, voters);
+  const message = `All members have the new spec. The rollout waits for ${formatUnreadyMembers(o, last)}.`;
+  return wait('RollingOut', message, withoutUndefined({ action: podStartAdvice(o, last) }));
+}
+
+/** Stalls if the new Pod of a member that stays has waited for Kubernetes for minutes, without progress. */
+function stallOnOverdueStart(o: Observed, voters: readonly ObservedMember[]): RuleVerdict | undefined {
+  const overdue = voters.filter(
+    (m) => isAwaitedAfterRollout(o, m) && awaitsPlatform(m) && isPodStartOverdue(o, m) && !departureOf(o, m),
+  );
+  if (overdue.length === 0) return undefined;
+  const action = replaceFaultyMemberAdvice(o, overdue) ?? podStartAdvice(o, overdue);
+  return stalled('RolloutStalled', `The rollout has stopped at ${formatUnreadyMembers(o, overdue)}.`, {
+    next: 'It continues when the Pod starts.',
+    ...withoutUndefined({ action }),
+  });
 }
 
 /**
@@ -187,7 +209,9 @@ function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerd
   );
   if (unready.length === 0) return undefined;
   const stuck = unready.filter(
-    (m) => !isOutdated(o, m) && (specFailsToStart(o, m) || describeVersionMismatch(o, m) !== undefined),
+    (m) =>
+      !isOutdated(o, m) &&
+      ((specFailsToStart(o, m) && !awaitsPlatform(m)) || describeVersionMismatch(o, m) !== undefined),
   );
   if (stuck.length > 0)
     return stalled('RolloutStalled', `The rollout has stopped at ${formatUnreadyMembers(o, stuck)}.`, {
@@ -201,8 +225,12 @@ function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerd
     : '';
   const message = `${progress}The next restart waits for ${formatUnreadyMembers(o, unready)}.`;
   const isUnderWay = unready.every((m) => isHealthy(m) || isRestarting(o, m));
-  const trial = withoutUndefined({ next: formatImageTrial(o, behind) });
-  return restartUnhealthyFirst(o, unready) ?? wait(isUnderWay ? 'RollingOut' : 'WaitingForVoters', message, trial);
+  const details = withoutUndefined({ next: formatImageTrial(o, behind), action: podStartAdvice(o, unready) });
+  return (
+    stallOnOverdueStart(o, unready) ??
+    restartUnhealthyFirst(o, unready) ??
+    wait(isUnderWay ? 'RollingOut' : 'WaitingForVoters', message, details)
+  );
 }
 
 /** The names of the members, with the cause if there is only one. For several, `status.members` has the causes. */

@@ -1,6 +1,7 @@
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { metricsPort } from '../../../../etcd/arguments.ts';
 import { failuresTolerated, quorumSize } from '../../../../etcd/quorum.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { isDisconnected, isConnectionUndecided } from '../../assess/connections.ts';
 import { exitedOnInconsistentData } from '../../assess/data.ts';
 import {
@@ -36,6 +37,8 @@ import { slowMemberAdvice } from '../../gates/slow-members.ts';
 import { isFailing } from '../../assess/degraded/incidents.ts';
 import { describeNextMitigation } from '../../gates/degraded.ts';
 import { activeVoterCount, isAnnouncingVoter } from '../../assess/announcement.ts';
+import { awaitsPlatform } from '../../assess/pod-start.ts';
+import { podStartAdvice } from '../../gates/pod-start.ts';
 
 /**
  * The rule that reports unhealthy voters, the remaining fault tolerance, and when they are replaced. It changes
@@ -132,6 +135,13 @@ const unhealthyMemberCases: readonly UnhealthyMemberCase[] = [
     is: (o, m) => mayBeDefragmentingAtStart(o, m) || mayBeLoadingDatabase(o, m),
     describe: () => ({
       next: 'etcd starts. Possibly the member defragments its database first, which can take some minutes.',
+    }),
+  },
+  {
+    is: (o, m) => isBlamedOnSpec(o, m) && awaitsPlatform(m),
+    describe: (o, members) => ({
+      next: `${notReplacedMessage(members)}, because no healthy member has the same spec yet.`,
+      ...withoutUndefined({ action: podStartAdvice(o, members) }),
     }),
   },
   {

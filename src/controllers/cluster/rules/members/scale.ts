@@ -1,6 +1,7 @@
 // New members are prepared side by side, and join etcd one after another. The rule `departures` removes voters.
 import { quorumSize } from '../../../../etcd/quorum.ts';
 import { formatShortList, withFullStop } from '../../../../values/sentence.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { isNewMember } from '../../assess/identity.ts';
 import {
   healthyVoters,
@@ -29,6 +30,7 @@ import { mayJoinDespiteCorruption } from '../../gates/corrupt.ts';
 import { departureOf, stayingLearner, stayingVoters } from '../../gates/leaving.ts';
 import { versionForNewMember, unschedulableMembers } from '../../gates/new-members.ts';
 import { vacatingMemberNames, waitsForGrowth } from '../../gates/placement.ts';
+import { podStartAdvice } from '../../gates/pod-start.ts';
 import { act, actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -179,7 +181,8 @@ function addLearner(o: Observed): RuleVerdict | undefined {
  */
 function waitForNewMembers(o: Observed, coming: readonly ObservedMember[]): RuleVerdict {
   const message = `The operator cannot ${describeScalingGoal(o)} yet, because ${formatMembersNotInState('ready', o, coming)}.`;
-  if (!coming.every((m) => isNewMemberOverdue(o, m))) return wait('WaitingForMembers', message);
+  if (!coming.every((m) => isNewMemberOverdue(o, m)))
+    return wait('WaitingForMembers', message, withoutUndefined({ action: podStartAdvice(o, coming) }));
   const bound = coming.find(
     ({ pod, claim }) => pod !== undefined && pod.node === undefined && claim?.phase === 'Bound',
   );

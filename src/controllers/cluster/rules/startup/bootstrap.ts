@@ -7,6 +7,7 @@ import { isInMemory } from '../../assess/medium.ts';
 import { isReadyToStart, isVoter, listedPeers, formatMemberNames } from '../../assess/members.ts';
 import { isBlocked, isNewMemberOverdue } from '../../assess/new-members.ts';
 import { memberProblem } from '../../assess/member-problems.ts';
+import { awaitsPlatform, isPodStartOverdue } from '../../assess/pod-start.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { joinTicket, bootstrapTicket } from '../../desired/ticket.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
@@ -214,7 +215,8 @@ const isPending = ({ pod }: ObservedMember): boolean => pod?.container.state ===
 /** Stalls if first members run, but do not answer the operator. Clients can possibly reach them, and write. */
 function stallOnUnreachableMembers(o: Observed, members: readonly ObservedMember[]): RuleVerdict | undefined {
   const running = members.filter((m) => m.pod?.container.state === 'running' && !m.answer.reachable);
-  if (running.length === 0) return undefined;
+  // A member answers only with a quorum, and the others can still be pulling their image.
+  if (running.length === 0 || members.some((m) => isStillStarting(o, m))) return undefined;
   const failure = stallOnTLSFailure(o, running, ['started members']);
   if (failure !== undefined) return failure;
   return stalled(
@@ -228,12 +230,15 @@ function stallOnUnreachableMembers(o: Observed, members: readonly ObservedMember
   );
 }
 
-/**
- * Whether the start was a minute ago or more. Members find each other within seconds. Before that, etcd can exit once
- * or twice.
- */
+/** Members find each other within seconds. Before that, etcd can exit once or twice. */
+const bootstrapTimeoutMs = 60_000;
+
+const isStillStarting = (o: Observed, m: ObservedMember): boolean =>
+  (awaitsPlatform(m) && !isPodStartOverdue(o, m)) ||
+  Math.abs(o.now - (m.pod?.resources?.startedAt ?? 0)) < bootstrapTimeoutMs;
+
 const isBootstrapOverdue = (o: Observed, { startTime }: Bootstrap): boolean =>
-  startTime !== undefined && o.now - parseTimeMs(startTime) >= 60_000;
+  startTime !== undefined && o.now - parseTimeMs(startTime) >= bootstrapTimeoutMs;
 
 /** The advice for first members that do not start: fix what `status.members` says, or edit the spec. */
 const correctSpecAdvice = (o: Observed): string =>

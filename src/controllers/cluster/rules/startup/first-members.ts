@@ -8,7 +8,7 @@ import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { volumeSizeForBackup } from '../../assess/growth.ts';
 import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { isReadyToStart, formatMemberNames } from '../../assess/members.ts';
-import { isUnschedulable } from '../../assess/new-members.ts';
+import { isUnschedulable } from '../../assess/pod-start.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { bootstrapSettingsOf, type BootstrapSettings } from '../../gates/new-members.ts';
 import { optionalBackupHash, restoreNeededBy } from '../../gates/restore/from-backup.ts';

@@ -207,7 +207,11 @@ testRuleTable(healthRule, {
   },
   'a member that cannot run because of the spec is not replaced': {
     given: observed(
-      withC(pending('its image etcd:v9 cannot be pulled'), unreachable(), podWithChange),
+      withC(
+        pod({ container: { state: 'pending', message: 'its image etcd:v9 cannot be pulled', blocked: true } }),
+        unreachable(),
+        podWithChange,
+      ),
       specChanged,
       timerRunningFor('unstarted shop-ccccc', 20_000),
     ),
