@@ -1156,3 +1156,11 @@ test/unit/controllers/cluster/observe/crash-log.test.ts:
   - a failing volume is no proof of damaged files
 test/unit/controllers/cluster/rules/slow-starts.test.ts:
   - a Pod that waits for Kubernetes is no reason to revert the spec
+test/unit/controllers/cluster/rules/hidden-outages.test.ts:
+  - no voter that runs is restarted or removed for lack of DNS
+test/unit/controllers/cluster/loop/load-balancer.test.ts:
+  - a member whose readiness gate is closed is no endpoint of a load balancer
+  - no planned stop comes before a load balancer has followed
+test/unit/controllers/cluster/rules/serving.test.ts:
+  - the selector of a load balancer gets its label only after the Pods
+  - the propagation delay holds back no repair

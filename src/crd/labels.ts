@@ -10,6 +10,8 @@ export const labels = {
   clusterUID: `${group}/cluster-uid`,
   member: `${group}/member`,
   role: `${group}/role`,
+  /** `true` on the Pod of a member whose readiness gate is open. Only for a client Service of the type LoadBalancer. */
+  serving: `${group}/serving`,
   /** On an image Pod: the member whose image the Pod checks. */
   imagesFor: `${group}/images-for`,
   /** On the Pod that restores a snapshot: the member that gets the data. */

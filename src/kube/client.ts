@@ -221,8 +221,13 @@ class Client implements Kube {
   }
 
   async log(at: Name, container: string, lastLines?: number, options: LogOptions = {}): Promise<string> {
-    const { previous, maxBytes: limitBytes = maxLogBytes } = options;
-    const path = objectPath(podKind, at, { container, limitBytes, tailLines: lastLines, previous }, 'log');
+    const { previous, sinceSeconds, maxBytes: limitBytes = maxLogBytes } = options;
+    const path = objectPath(
+      podKind,
+      at,
+      { container, limitBytes, tailLines: lastLines, previous, sinceSeconds },
+      'log',
+    );
     return this.#send('log', podKind, at, { method: 'GET', path, read: readAsText });
   }
 

@@ -134,5 +134,7 @@ export interface EvictOptions {
 export interface LogOptions {
   /** Reads the log of the container that `lastState` describes. */
   readonly previous?: true | undefined;
+  /** Reads only the lines of the last seconds. */
+  readonly sinceSeconds?: number;
   readonly maxBytes?: number;
 }

@@ -77,9 +77,11 @@ import { historyNodes } from './history-nodes.ts';
 import { checkPerformance } from './check.ts';
 import { usage } from './usage.ts';
 import { disaster } from './disaster.ts';
+import { dnsOutage, stalledDisks } from './hidden-outages.ts';
 import { historyRestore } from './history-restore.ts';
 import { historyTrial } from './history-trial.ts';
 import { history, historyOnVolume } from './history.ts';
+import { loadBalancer } from './load-balancer.ts';
 import { lostCluster } from './lost-cluster.ts';
 import { podAdditions } from './pod-additions.ts';
 import { restricted } from './restricted.ts';
@@ -126,6 +128,7 @@ export const scenarios: readonly Scenario[] = [
   ...bootCheck,
   ...falseAlarms,
   ...degraded,
+  stalledDisks,
   quorumLostAmidUpgrade,
   quorumLostWithUsers,
   quorumLost,
@@ -225,6 +228,7 @@ export const scenarios: readonly Scenario[] = [
   helmUmbrella,
   releaseFiles,
   operatorReplicas,
+  loadBalancer,
   placementSpread,
   placementReplacements,
   placementRequired,
@@ -236,6 +240,7 @@ export const scenarios: readonly Scenario[] = [
   zoneWarning,
   rebalanceWithoutRoom,
   nodeDead,
+  dnsOutage,
   nodeCut,
   drainedAmidGrowth,
   drained,

@@ -213,6 +213,8 @@ const memberStepEffects: {
   FinishResize: () => ({}),
   TouchPod: () => ({ touched: true }),
   SetInQuorum: ({ inQuorum, reason }) => ({ gate: inQuorum, stopping: reason === 'Stopping' }),
+  // The simulated clusters have no load balancer.
+  SetServing: () => ({}),
   SetRole: ({ role }) => ({ role }),
   WriteTicket: (step) => ({
     ticket: ticketOf(step),

@@ -2013,6 +2013,14 @@ spec:
                         - Cluster
                         - Local
                       description: "For type NodePort or LoadBalancer. Local keeps the address of the client, and uses only members on the same node. Default: Cluster."
+                    propagationDelay:
+                      type: string
+                      maxLength: 16
+                      description: "How long proxies and load balancers need to notice that a member has left the Service or has returned, from 1s to 10m. A planned restart, removal or defragmentation waits so long before the member stops, and after the previous one has returned. Repairs do not wait. Default: 30s for type LoadBalancer; otherwise 2s before a stop."
+                      x-kubernetes-validations:
+                        - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 1.0 && s <= 600.0)))"
+                          message: service.propagationDelay must be a duration from 1s to 10m, such as 30s
+                          optionalOldSelf: true
                     trafficDistribution:
                       type: string
                       enum:

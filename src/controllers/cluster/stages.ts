@@ -49,6 +49,7 @@ import { standbyRule } from './rules/objects/standby.ts';
 import { switchRule } from './rules/objects/switch.ts';
 import { takeoverRule } from './rules/objects/takeover.ts';
 import { creationLimitRule } from './rules/objects/creation-limit.ts';
+import { servingRule } from './rules/objects/serving.ts';
 import { lockoutRule } from './rules/quorum/lockout.ts';
 import { quorumRule } from './rules/quorum/quorum.ts';
 import { recoverQuorumRule } from './rules/quorum/recover-quorum.ts';
@@ -130,6 +131,7 @@ export const stages: readonly Stage[] = [
       { rule: switchRule, needs: [] },
       { rule: clusterDeletionRule, needs: ['no switch'] },
       { rule: replacedRule, needs: [] },
+      { rule: servingRule, needs: [], repairs: true },
       { rule: pauseRule, needs: ['no switch'] },
       { rule: takeoverRule, needs: [] },
       { rule: finalizerRule, needs: [] },

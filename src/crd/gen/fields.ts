@@ -360,6 +360,7 @@ export const fields = {
     'spec.service.externalTrafficPolicy',
     'spec.service.externalTrafficPolicy=Cluster',
     'spec.service.externalTrafficPolicy=Local',
+    'spec.service.propagationDelay',
     'spec.service.trafficDistribution',
     'spec.service.trafficDistribution=PreferClose',
     'spec.service.trafficDistribution=PreferSameZone',

@@ -70,7 +70,9 @@ export const workReasons = {
   ),
   PullingImages: work('New images are pulled and checked on the nodes of the members. No member restarts before that.'),
   DeletingImagePods: work('The Pods that checked new images are no longer needed.', undefined, 'RemovingImagePods'),
-  WithdrawingMember: work('A member leaves the client Service before its restart or removal.'),
+  WithdrawingMember: work(
+    'A member leaves the client Service before its restart or removal, once the others get clients.',
+  ),
   RestartingMember: work('The operator restarts one member for a change of the spec.'),
   ResizingMember: work('The operator changes the CPU and memory of one member, without a restart.'),
   GrowingVolume: work(

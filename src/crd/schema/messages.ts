@@ -234,6 +234,7 @@ export const messages = {
   agentValue: 'a variable in backup.agent.env must have either value or valueFrom',
   historyDestination: 'backup.history needs backup.destination. Set a destination, or remove backup.history',
   historyInterval: 'backup.history.interval must be a duration from 1s to 5m, such as 2s or 1m',
+  propagationDelay: 'service.propagationDelay must be a duration from 1s to 10m, such as 30s',
   historyKeep: `backup.history.keep must be a duration such as 72h or 30d. ${units}, and m means minutes`,
   snapshotName: 'the name of an EtcdSnapshot must have at most 63 characters',
   snapshotTimeout: `timeout must be a duration of at least 1s, such as 90m or 2h. ${units}`,

@@ -1,6 +1,7 @@
 // The schema of `spec.service`: the Service for clients. Combinations that Kubernetes would refuse are refused here,
 // with a better message.
 import { Type } from '@sinclair/typebox';
+import { durationSchema } from './duration.ts';
 import { messages } from './messages.ts';
 import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { maxAdvertiseURLs, patterns } from './patterns.ts';
@@ -94,6 +95,13 @@ export const serviceSchema = object(
       choice(
         'For type NodePort or LoadBalancer. Local keeps the address of the client, and uses only members on the same node. Default: Cluster.',
         ['Cluster', 'Local'],
+      ),
+    ),
+    propagationDelay: Type.Optional(
+      durationSchema(
+        'How long proxies and load balancers need to notice that a member has left the Service or has returned, from 1s to 10m. A planned restart, removal or defragmentation waits so long before the member stops, and after the previous one has returned. Repairs do not wait. Default: 30s for type LoadBalancer; otherwise 2s before a stop.',
+        messages.propagationDelay,
+        { most: '10m' },
       ),
     ),
     trafficDistribution: Type.Optional(

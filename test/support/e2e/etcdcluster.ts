@@ -27,6 +27,7 @@ export interface ClusterSpecInput {
     readonly quorumLoss?: object;
     readonly onDegradedMember?: 'Mitigate' | 'Report';
   };
+  readonly service?: Partial<EtcdClusterSpec['service']>;
   readonly placement?: { readonly rebalance: 'Never' | 'Automatic' };
   readonly bootstrap?: EtcdClusterSpec['bootstrap'];
   readonly standby?: { readonly endpoints: object; readonly services?: readonly string[] };

@@ -51,11 +51,12 @@ export function statusOf(pod: Pod, { ip, started, state, last }: Sandbox, isRead
   const runs = state?.running !== undefined;
   const before = pod.status?.conditions ?? [];
   const inQuorum = before.some((each) => each.type === inQuorumGate && each.status === 'True');
+  const ready = isReady && inQuorum ? 'True' : 'False';
   const own: Raw<V1PodCondition>[] = [
     { type: 'PodScheduled', status: 'True' },
     { type: 'PodReadyToStartContainers', status: hasSandbox(state) ? 'True' : 'False' },
     { type: 'ContainersReady', status: isReady ? 'True' : 'False' },
-    { type: 'Ready', status: isReady && inQuorum ? 'True' : 'False' },
+    { ...before.find(({ type, status }) => type === 'Ready' && status === ready), type: 'Ready', status: ready },
   ];
   return {
     phase: runs ? 'Running' : 'Pending',

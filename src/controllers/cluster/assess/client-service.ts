@@ -1,15 +1,31 @@
 // Whether the client Service leads to the members, at the port of the spec. Pure.
 import { advertiseURLsOf } from '../../../crd/helpers/advertised.ts';
+import { labels } from '../../../crd/labels.ts';
 import { isReservedLabel } from '../../../crd/schema/patterns.ts';
 import type { Service } from '../../../kube/objects.ts';
 import { clientServiceName } from '../desired/names.ts';
 import { desiredClientService } from '../desired/services.ts';
 import type { Observed } from '../observed/observed.ts';
+import type { PodFacts } from '../observed/pod.ts';
 import { clusterName } from './identity.ts';
 
 /** The cluster's observed Service for etcd clients, if it exists. */
 export const clientService = (o: Observed): Service | undefined =>
   o.services.find(({ metadata }) => metadata?.name === clientServiceName(clusterName(o).name));
+
+export const wantsLoadBalancer = (o: Observed): boolean => o.cluster.spec.service.type === 'LoadBalancer';
+
+/** Whether the selector of the client Service requires the label `serving`. */
+export const selectsServingLabel = (o: Observed): boolean =>
+  clientService(o)?.spec?.selector?.[labels.serving] !== undefined;
+
+export const hasStaleServingLabel = ({ deleting, inQuorum, serving }: PodFacts): boolean =>
+  !deleting && inQuorum !== (serving === true);
+
+/** Whether the selector is to require the label `serving`. Not before the Pods have it: the Service would be empty. */
+export const isToSelectServingLabel = (o: Observed): boolean =>
+  wantsLoadBalancer(o) &&
+  (selectsServingLabel(o) || !o.members.some(({ pod }) => pod !== undefined && hasStaleServingLabel(pod)));
 
 /** The node port that the cluster's client Service has, if any. */
 export const assignedNodePort = (o: Observed): number | undefined => clientService(o)?.spec?.ports?.[0]?.nodePort;
@@ -34,7 +50,7 @@ export function selectsOtherPods(o: Observed): boolean {
   const pods = o.members.flatMap(({ pod }) => pod ?? []);
   // Observations keep only the labels of a Pod that are not reserved.
   const isAbsent = (label: string, value: string) =>
-    !isReservedLabel(label) && pods.length > 0 && pods.every(({ labels }) => labels?.[label] !== value);
+    !isReservedLabel(label) && pods.length > 0 && pods.every((pod) => pod.labels?.[label] !== value);
   const selector = Object.entries(clientService(o)?.spec?.selector ?? {});
   return (
     selector.length === 0 ||

@@ -7,6 +7,7 @@ import { outOfServiceTaint } from '../observed/node.ts';
 import type { Observed } from '../observed/observed.ts';
 import { dataLossReason } from './data.ts';
 import { isInMemory } from './medium.ts';
+import { isOnDeadNode } from './members.ts';
 
 /** Anything that can have a Pod on a node: an etcd member, or the restore of a snapshot. */
 export interface PodHolder {
@@ -18,6 +19,13 @@ export const unresponsiveNodesOf = ({ nodes }: Observed, holders: readonly PodHo
   [...new Set(holders.flatMap(({ pod }) => pod?.node ?? []))].filter(
     (node) => nodes[node]?.ready !== true && nodes[node]?.gone !== true,
   );
+
+/** Names the dead nodes of these members at the end of a message. Empty if there are none. */
+export function describeDeadNodes(o: Observed, members: readonly ObservedMember[]): string {
+  const nodes = [...new Set(members.filter((m) => isOnDeadNode(o, m)).flatMap(({ pod }) => pod?.node ?? []))];
+  if (nodes.length === 0) return '';
+  return `. ${nodes.length === 1 ? 'Node' : 'Nodes'} ${formatShortList(nodes)} ${nodes.length === 1 ? 'is' : 'are'} down`;
+}
 
 /** The command after which Kubernetes deletes the Pods of these nodes, and detaches their volumes. */
 export const outOfServiceCommand = (nodes: readonly string[]): string =>

@@ -8,6 +8,7 @@ import type { PodFacts } from '../observed/pod.ts';
 import { isDisconnected } from './connections.ts';
 import { isCrashLooping, isDownInCrashLoop } from './crashes.ts';
 import { exitedOnInconsistentData } from './data.ts';
+import { awaitsDNS, isDNSDown } from './dns.ts';
 import { isForLackOfSpace } from './full-volume.ts';
 import {
   healthyVoters,
@@ -25,19 +26,21 @@ import { isDefragmenting, readAllowanceMs } from './space.ts';
 import { downTimer, hasTimerLasted, timerStartedAt, stuckTimer, unstartedTimer } from './timers.ts';
 
 /**
- * Whether a voter counts as failed: its Pod or node is visibly down, and no healthy voter is connected to it. The spec
- * is not the cause. That the operator cannot reach the member is not enough: perhaps only the operator is cut off.
+ * Whether a voter counts as failed: its Pod or node is visibly down, and no healthy voter is connected to it. Neither
+ * the spec nor DNS is the cause. That the operator cannot reach the member is not enough: perhaps only the operator is cut off.
  */
 export const isDown = (o: Observed, m: ObservedMember): boolean =>
   isVoter(m) &&
   !m.answer.reachable &&
   isVisiblyDown(o, m) &&
   isDisconnectedFromAll(o, m) &&
-  !isDefragmenting(m) &&
-  !mayBeDefragmentingAtStart(o, m) &&
-  !mayBeLoadingDatabase(o, m) &&
+  !mayBeBusy(o, m) &&
   !isBlamedOnSpec(o, m) &&
+  !awaitsDNS(o, m) &&
   !exitedOnInconsistentData(m);
+
+const mayBeBusy = (o: Observed, m: ObservedMember): boolean =>
+  isDefragmenting(m) || mayBeDefragmentingAtStart(o, m) || mayBeLoadingDatabase(o, m);
 
 /**
  * The first process in a new Pod possibly defragments its database. That can take some minutes, and the process listens
@@ -67,6 +70,17 @@ export function mayBeLoadingDatabase(o: Observed, m: ObservedMember): boolean {
   const startedAt = pod?.resources?.startedAt;
   if (pod === undefined || startedAt === undefined || answer.reachable || isOnDeadNode(o, m)) return false;
   return isStartingCleanly(pod) && Math.abs(o.now - startedAt) < passesAtStart * readAllowanceMs(o);
+}
+
+/**
+ * Whether etcd has started long ago, and now fails its readiness probe. That is a local read, which needs no leader
+ * and no quorum.
+ */
+export function isHanging(o: Observed, m: ObservedMember): boolean {
+  const { pod, answer } = m;
+  if (pod?.failsReadiness !== true || pod.deleting || isHealthy(m) || isOnDeadNode(o, m)) return false;
+  const ageMs = Math.abs(o.now - (pod.resources?.startedAt ?? o.now));
+  return !('refused' in answer) && ageMs >= passesAtStart * readAllowanceMs(o) + normalRestartMs;
 }
 
 /** Whether a member's etcd container is not ready yet, and follows no crash. */
@@ -174,7 +188,7 @@ const longerThanRestartMs = 15_000;
  * joins.
  */
 export const crashesOnSpec = (o: Observed, m: ObservedMember): boolean =>
-  (m.pod?.container.state === 'exited' || isDownInCrashLoop(o, m)) && isBlamedOnSpec(o, m);
+  (m.pod?.container.state === 'exited' || isDownInCrashLoop(o, m)) && isBlamedOnSpec(o, m) && !isDNSDown(o);
 
 /**
  * The most log entries that a learner can lag and count as caught up. At a few thousand writes a second this is a tenth
@@ -191,10 +205,10 @@ export const isReceivingSnapshot = ({ answer }: ObservedMember): boolean =>
 
 /**
  * Whether a learner is far behind and not catching up, or does not answer. Not while it receives its snapshot, or
- * crashes because of the spec.
+ * crashes because of the spec, and not without DNS: another learner would be stuck too.
  */
 export const isStuckLearner = (o: Observed, m: ObservedMember): boolean =>
-  isLearner(m) && !crashesOnSpec(o, m) && !isReceivingSnapshot(m) && isNotCatchingUp(o, m);
+  isLearner(m) && !crashesOnSpec(o, m) && !isReceivingSnapshot(m) && !isDNSDown(o) && isNotCatchingUp(o, m);
 
 /**
  * How many raft entries a learner lags behind the leader, also while it is too far behind to serve.

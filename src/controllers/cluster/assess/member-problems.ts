@@ -6,6 +6,7 @@ import type { Observed } from '../observed/observed.ts';
 import { unresolvedCrashOf } from './crashes.ts';
 import { awaitsRestore, hasEmptiedDisk, exitedOnInconsistentData, volumeLossReason } from './data.ts';
 import { awaitsRemount, damagedFileNames, damagedFileOf } from './disk-faults.ts';
+import { failsLookups } from './dns.ts';
 import { hasStarted } from './identity.ts';
 import { isDefragmenting } from './space.ts';
 import { isHealthy, isVoter, formatMemberNames, type ReachableMemberAnswer } from './members.ts';
@@ -76,7 +77,7 @@ const hasNoStorageClass = ({ claim }: ObservedMember): boolean =>
 
 /** The problem of the member with those of its PVC, disk and node, in one sentence without a full stop. */
 export function detailedMemberProblem(o: Observed, m: ObservedMember): string {
-  const notes = [claimProblem(m), diskProblem(m), rollbackProblem(m), nodeProblem(o, m)].filter(
+  const notes = [claimProblem(m), diskProblem(m), rollbackProblem(m), nodeProblem(o, m), dnsProblem(o, m)].filter(
     (note) => note !== undefined,
   );
   const problem = `${diskFaultPrefix(m)}${primaryProblem(m)}`;
@@ -133,6 +134,9 @@ function diskProblem(m: ObservedMember): string | undefined {
   if (cause === 'DiskFull') return 'its volume is full';
   return cause === 'WALRepairFailed' ? 'its volume is probably full' : undefined;
 }
+
+const dnsProblem = (o: Observed, m: ObservedMember): string | undefined =>
+  failsLookups(o, m) && !isHealthy(m) ? 'its DNS lookups fail' : undefined;
 
 /** The status message for a member that crashes after the rollback of an upgrade. Undefined otherwise. */
 function rollbackProblem(m: ObservedMember): string | undefined {

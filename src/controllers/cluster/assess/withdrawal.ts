@@ -1,21 +1,55 @@
 // A member is withdrawn from the client Service for its defragmentation. Pure.
 // The closed readiness gate is the only record, and it expires: a killed operator or a cancelled defragmentation leaves
 // no member withdrawn.
+import { durationMs } from '../../../values/duration.ts';
+import {
+  loadBalancerPropagationMs,
+  proxyPropagationMs,
+  readinessUpdateTimeoutMs,
+} from '../../../values/platform-times.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { healthyVoters } from './members.ts';
-import { readAllowanceMs } from './space.ts';
+import { isAlarmRaised } from './alarms.ts';
+import { wantsLoadBalancer } from './client-service.ts';
+import { healthyVoters, isHealthy, voters } from './members.ts';
+import { readAllowanceMs, isDefragmenting } from './space.ts';
+
+/** The times of a Pod's conditions are in whole seconds. */
+const conditionPrecisionMs = 1_000;
 
 /**
- * Time for EndpointSlices and proxies to follow a member's closed readiness gate. The time of the gate is in whole
- * seconds.
+ * `service.propagationDelay`, or its default for a load balancer. Zero where only kube-proxy has to follow, and while
+ * the cluster needs a repair, which the delay would hold back.
  */
-const propagationMs = 3_000;
-/** The longest wait for the kubelet to mark the Pod as not ready. A silent kubelet must not keep a database full. */
-export const kubeletTimeoutMs = 15_000;
+export function propagationDelayMs(o: Observed): number {
+  const { propagationDelay } = o.cluster.spec.service;
+  if (needsRepair(o)) return 0;
+  if (propagationDelay !== undefined) return durationMs(propagationDelay);
+  return wantsLoadBalancer(o) ? loadBalancerPropagationMs : 0;
+}
+
+const needsRepair = (o: Observed): boolean =>
+  isAlarmRaised(o, 'NOSPACE') ||
+  isAlarmRaised(o, 'CORRUPT') ||
+  voters(o).some((m) => !isHealthy(m) && !isDefragmenting(m));
+
+/** How long a member that has left the client Service can still get new clients. */
+export const deregistrationMs = (o: Observed): number => propagationDelayMs(o) || proxyPropagationMs;
+
+/** The longest wait between closing a readiness gate and the stop of the member. */
+export const withdrawalTimeoutMs = (o: Observed): number => readinessUpdateTimeoutMs + propagationDelayMs(o);
+
 /** A member whose defragmentation, restart or removal has not begun after this time gets clients again. */
-export const withdrawalExpiryMs = 60_000;
+export const withdrawalExpiryMs = (o: Observed): number => 60_000 + propagationDelayMs(o);
+
+/** Whether the member is Ready for so short a time that a load balancer possibly does not use it yet. */
+export function isRegistering(o: Observed, { pod }: ObservedMember): boolean {
+  const delayMs = propagationDelayMs(o);
+  return (
+    delayMs > 0 && pod?.readySince !== undefined && Math.abs(o.now - pod.readySince) < delayMs + conditionPrecisionMs
+  );
+}
 
 /** Whether the client Service sends clients to the member: its Pod is ready, in quorum and not terminating. */
 export const isInService = ({ pod }: ObservedMember): boolean => pod?.inQuorum === true && pod.ready && !pod.deleting;
@@ -36,14 +70,15 @@ function isWithdrawnWithin({ now }: Observed, m: ObservedMember, ms: number): bo
 
 /** Whether the readiness gate of a healthy member stays closed, because its defragmentation is about to begin. */
 export const staysWithdrawn = (o: Observed, m: ObservedMember): boolean =>
-  isWithdrawnWithin(o, m, withdrawalExpiryMs) && doesAnotherServe(o, m);
+  isWithdrawnWithin(o, m, withdrawalExpiryMs(o)) && doesAnotherServe(o, m);
 
 /** Whether the member's readiness gate is closed, but the client Service possibly still sends new clients to it. */
 export const isBeingWithdrawn = (o: Observed, m: ObservedMember): boolean =>
-  isWithdrawnWithin(o, m, m.pod?.ready === true ? kubeletTimeoutMs : propagationMs);
+  isWithdrawnWithin(o, m, m.pod?.ready === true ? withdrawalTimeoutMs(o) : deregistrationMs(o) + conditionPrecisionMs);
 
 /** Whether the member was withdrawn or defragmented lately, and is not back in the Service yet. */
 export function isReturningToService(o: Observed, m: ObservedMember): boolean {
   const since = Math.max(m.pod?.withdrawnAt ?? 0, defragmentedAt(m));
-  return !isInService(m) && Math.abs(o.now - since) < withdrawalExpiryMs + 2 * readAllowanceMs(o);
+  const limitMs = withdrawalExpiryMs(o) + propagationDelayMs(o) + 2 * readAllowanceMs(o);
+  return (!isInService(m) || isRegistering(o, m)) && Math.abs(o.now - since) < limitMs;
 }

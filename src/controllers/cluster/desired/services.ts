@@ -31,8 +31,15 @@ export function userFieldsOfService(cluster: ClusterName, service: EtcdClusterSp
   return withInherited(cluster, userFields(own, notes, withoutUndefined(fields)));
 }
 
-/** The Service for clients. Selects only voters: a learner refuses almost all requests. */
-export function desiredClientService(cluster: ClusterName, service: EtcdClusterSpec['service']): Service {
+/**
+ * The Service for clients. Selects only voters: a learner refuses almost all requests. `onlyServing`: and only those
+ * with the label `serving`.
+ */
+export function desiredClientService(
+  cluster: ClusterName,
+  service: EtcdClusterSpec['service'],
+  onlyServing = false,
+): Service {
   const voter: Role = 'voter';
   const { nodePort } = service;
   const given = userFieldsOfService(cluster, service);
@@ -43,7 +50,7 @@ export function desiredClientService(cluster: ClusterName, service: EtcdClusterS
     spec: {
       type: service.type,
       ...given.fields,
-      selector: { ...memberSelector(cluster), [labels.role]: voter },
+      selector: { ...memberSelector(cluster), [labels.role]: voter, ...(onlyServing && { [labels.serving]: 'true' }) },
       ports: [{ ...servicePort('client', clientPort), ...(nodePort === undefined ? {} : { nodePort }) }],
     },
   };

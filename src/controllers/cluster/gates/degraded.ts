@@ -12,6 +12,8 @@ import type { Step } from '../steps/step.ts';
 import { etcdc } from './commands.ts';
 import { healthyVoters, isHealthy, presumedVoters } from '../assess/members.ts';
 import { quorumSize } from '../../../etcd/quorum.ts';
+import { failsLookups } from '../assess/dns.ts';
+import { dnsAdvice } from './dns.ts';
 
 /** The step that writes the incident into the member's latch, unless that has it. */
 export const noteIncident = (m: ObservedMember, incident: Incident | undefined): readonly Step[] =>
@@ -41,6 +43,7 @@ export function incidentAdvice(o: Observed, m: ObservedMember, incident: Inciden
   const check = `Check ${wording[incident.cause].check}.`;
   if (hasImproved(o, m))
     return `${check} The warning ends after ${String(recoveryMs(incident) / 60_000)} min without a symptom.`;
+  if (failsLookups(o, m)) return dnsAdvice(o);
   if (incident.cause === 'SlowDisk' && incident.isOnlyReported === true)
     return 'Another member was slow before, so the cause is probably load. Write less, or give all members faster disks.';
   if (isHealthy(m) && healthyVoters(o).length <= quorumSize(presumedVoters(o).length))

@@ -1,21 +1,30 @@
 // A member leaves the client Service before the operator restarts or removes it. Pure.
 // Danger avoided: a proxy sends a connection to a member that has stopped, and the refused client backs off for
 // seconds.
+import { podStartTimeoutMs, readinessUpdateTimeoutMs } from '../../../values/platform-times.ts';
 import { formatMemberNames, healthyVoters, isVoter, voterCount, voters } from '../assess/members.ts';
+import { isOutdated } from '../assess/outdated.ts';
 import { hasTimerLasted, timerStartedAt, unreadyTimer } from '../assess/timers.ts';
 import { isPaused, wantedSize, windowClosedNow } from '../assess/wanted.ts';
-import { doesAnotherServe, isInService, kubeletTimeoutMs, withdrawalExpiryMs } from '../assess/withdrawal.ts';
+import {
+  doesAnotherServe,
+  isInService,
+  withdrawalExpiryMs,
+  deregistrationMs,
+  isRegistering,
+  propagationDelayMs,
+  withdrawalTimeoutMs,
+} from '../assess/withdrawal.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { stoppingReason } from '../observed/pod.ts';
 import { closeGate } from '../steps/pod.ts';
 import type { Step } from '../steps/step.ts';
+import { kubectl } from './commands.ts';
 import { leavingMembers } from './leaving.ts';
 import { nextToUpdate } from './restart.ts';
-import { actIfAny, wait, type RuleVerdict } from './rule.ts';
+import { actIfAny, wait, type RuleVerdict, stalled } from './rule.ts';
 
-/** Time for EndpointSlices and proxies to follow a Pod that is not Ready. kube-proxy syncs once a second. */
-const propagationMs = 2_000;
 /** The longest wait for the kubelet to report the only remaining member as Ready. */
 const successorTimeoutMs = 5_000;
 
@@ -40,7 +49,7 @@ const isToBeWithdrawn = (o: Observed, m: ObservedMember): boolean =>
 
 /** Whether the member's readiness gate stays closed, because it is about to stop. The gate is the only record. */
 export const isWithdrawnToStop = (o: Observed, m: ObservedMember): boolean =>
-  isClosedWithin(o, m, withdrawalExpiryMs) &&
+  isClosedWithin(o, m, withdrawalExpiryMs(o)) &&
   (m.pod?.changing === true ? doesAnotherServe(o, m) : isToBeWithdrawn(o, m));
 
 /**
@@ -54,6 +63,8 @@ export function withdrawBeforeStop(
   dryRuns: readonly Step[] = [],
 ): RuleVerdict | undefined {
   const remaining = healthyVoters(o).filter((m) => !members.includes(m));
+  const returning = members.some(isInService) ? waitForRegistration(o, remaining) : undefined;
+  if (returning !== undefined) return returning;
   if (!remaining.some(isInService)) return waitForSuccessor(o, remaining);
   const message = `The operator takes ${formatMemberNames(members)} out of the client Service before the ${stop}.`;
   const steps = members
@@ -63,10 +74,34 @@ export function withdrawBeforeStop(
   return members.some((m) => mayStillGetClients(o, m)) ? wait('WithdrawingMember', message) : undefined;
 }
 
+/**
+ * Waits until load balancers use the members that have just returned or joined. The readiness gate of an outdated Pod
+ * does not count: the change can be its cure.
+ */
+function waitForRegistration(o: Observed, remaining: readonly ObservedMember[]): RuleVerdict | undefined {
+  const gated = remaining.find((m) => m.pod?.inQuorum === true && m.pod.closedForeignGate && !isOutdated(o, m));
+  if (gated !== undefined) return waitForForeignGate(o, gated);
+  const isAboutToBeReady = (m: ObservedMember) =>
+    m.pod?.ready === false && !hasTimerLasted(o, unreadyTimer(m), readinessUpdateTimeoutMs);
+  const returning = remaining.filter((m) => isRegistering(o, m) || (propagationDelayMs(o) > 0 && isAboutToBeReady(m)));
+  if (returning.length === 0) return undefined;
+  return wait('WithdrawingMember', `No member stops before load balancers use ${formatMemberNames(returning)}.`, {
+    next: `That takes ${String(propagationDelayMs(o) / 1000)} s, by \`service.propagationDelay\`.`,
+  });
+}
+
+function waitForForeignGate(o: Observed, m: ObservedMember): RuleVerdict {
+  const message = `No member stops before ${m.name} is Ready: its readiness gate ${m.pod?.closedForeignGate ?? ''} is closed.`;
+  if (!hasTimerLasted(o, unreadyTimer(m), podStartTimeoutMs)) return wait('WithdrawingMember', message);
+  return stalled('RolloutStalled', message, {
+    action: `Check the controller that sets this gate, such as that of a load balancer: ${kubectl(o, `describe pod ${m.name}`)}.`,
+  });
+}
+
 /** A silent kubelet delays the stop, but does not prevent it. */
 const mayStillGetClients = (o: Observed, m: ObservedMember): boolean =>
-  isClosedWithin(o, m, kubeletTimeoutMs) &&
-  (m.pod?.ready === true || !hasTimerLasted(o, unreadyTimer(m), propagationMs));
+  isClosedWithin(o, m, withdrawalTimeoutMs(o)) &&
+  (m.pod?.ready === true || !hasTimerLasted(o, unreadyTimer(m), deregistrationMs(o)));
 
 /** Waits for a member whose gate has just opened, as the replacement of an only member: the Service would be empty. */
 function waitForSuccessor(o: Observed, remaining: readonly ObservedMember[]): RuleVerdict | undefined {

@@ -14,9 +14,6 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
 import { findAuthNotes } from '../observed/auth/auth.ts';
 import { findTrustedCAs } from '../observed/certificates.ts';
-import { withEarlierDetails } from '../observed/container.ts';
-import { withKnownVersions } from '../observed/image-pod.ts';
-import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { requestedRestart } from '../observed/operation.ts';
 import { requestedRestore } from '../observed/restore/restore.ts';
@@ -72,6 +69,8 @@ import { latchOf } from '../observed/latch.ts';
 import { retainedClaim } from '../observed/retained.ts';
 import { observeRestartSlot } from './restart-slot.ts';
 import { needsRaftMetrics } from '../assess/degraded/samples.ts';
+import { withCarriedOverFacts, withFailedRestore } from './carried-over.ts';
+import { observeLookups } from './lookups.ts';
 
 /** The result of observing a cluster, with the raw reads that it was made from. */
 export interface Observation {
@@ -111,7 +110,16 @@ export async function observeCluster(
     const collectorCA = await observeCollectorCA(sources, labelled, remembered);
     const policy = await observeNetworkPolicy(sources, compared, remembered);
     const progress = await observeRestoreProgress(sources, labelled.restorePods, remembered.last);
-    const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...policy, ...left, ...progress };
+    const lookups = await observeLookups(sources.kube, compared, remembered.last?.lookups);
+    const observed = {
+      ...compared,
+      ...(grants && { grants }),
+      ...collectorCA,
+      ...policy,
+      ...left,
+      ...progress,
+      ...lookups,
+    };
     const agents = await observeSnapshotAgents(sources.kube, observed);
     const wal = await observeWAL(sources.etcd, observation.asked, observed, remembered.last?.wal);
     const zones = observeUsableZones(sources.zones, observed);
@@ -305,39 +313,6 @@ function restartOf({ tasks }: LabelledObjects): Pick<Observed, 'restart'> {
 function otherTasks({ tasks }: LabelledObjects): Pick<Observed, 'tasks'> {
   const others = tasks.filter(({ spec }) => spec.type !== 'Restart' && spec.type !== 'Restore');
   return others.length === 0 ? {} : { tasks: others };
-}
-
-/** Adds what the last observation knew, and this observation did not read again. */
-const withCarriedOverFacts = (m: ObservedMember, last: Observed | undefined): ObservedMember =>
-  withFailedRestore(withFormerAddress(withDetails(m, last), last), last);
-
-/** Carries over the failure of a restore Pod to the next attempt. */
-function withFailedRestore(m: ObservedMember, last: Observed | undefined): ObservedMember {
-  const { restorePod, failedRestore } =
-    [...(last?.members ?? []), last?.successor].find((each) => each?.name === m.name) ?? {};
-  const failed = isFailedPod(restorePod) && !isFailedPod(m.restorePod) ? restorePod : failedRestore;
-  return failed === undefined ? m : { ...m, failedRestore: failed };
-}
-
-/** Whether a member's restore Pod has failed, and is not being deleted. */
-const isFailedPod = (pod: ObservedMember['restorePod']): boolean => pod?.state === 'failed' && !pod.deleting;
-
-/** Carries over the cluster IP of a deleted Service. */
-function withFormerAddress(m: ObservedMember, last: Observed | undefined): ObservedMember {
-  const before = last?.members.find(({ name }) => name === m.name);
-  const formerClusterIP = before?.service?.clusterIP ?? before?.formerClusterIP;
-  return m.service !== undefined || formerClusterIP === undefined ? m : { ...m, formerClusterIP };
-}
-
-/** Carries over the details of a Pending container, and the versions that the image Pod has printed. */
-function withDetails(m: ObservedMember, last: Observed | undefined): ObservedMember {
-  const before = last?.members.find(({ pod }) => pod?.uid === m.pod?.uid);
-  if (m.pod === undefined || before?.pod === undefined) return m;
-  return {
-    ...m,
-    pod: { ...m.pod, container: withEarlierDetails(m.pod.container, before.pod.container) },
-    ...(m.imagePod === undefined ? {} : { imagePod: withKnownVersions(m.imagePod, before.imagePod) }),
-  };
 }
 
 /** The largest allowed cluster size: each observation generates so many random names. */

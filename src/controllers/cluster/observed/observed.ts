@@ -27,6 +27,7 @@ import type { ScheduleFacts, SnapshotAgent, VersionSnapshot } from './snapshots.
 import type { StandbyFacts } from './standby/standby.ts';
 import type { RetainedObject } from './retained.ts';
 import type { Sample } from './degraded.ts';
+import type { LookupFacts } from './lookups.ts';
 import type { WALFacts } from './wal.ts';
 
 /** One observation of a cluster: the only input of every decision. */
@@ -114,6 +115,8 @@ export interface Observed {
   readonly restore?: RestoreSource;
   /** By container: the panic in its log, or empty if that has none. Absent unless a container has ended with one. */
   readonly panics?: Readonly<Record<string, string>>;
+  /** Only while a member has no leader, or a learner does not join. */
+  readonly lookups?: LookupFacts;
   /** Absent without a restore Pod. */
   readonly restoreProgress?: RestoreProgress;
   /** Absent if no EtcdOperation asks for a restore of this etcd cluster. */

@@ -45,7 +45,13 @@ export interface PodFacts {
   readonly withdrawnAt?: number;
   /** The same, for a restart or removal. */
   readonly stoppingSince?: number;
+  /** The Pod has the label that the selector of a load balancer requires. */
+  readonly serving?: true;
+  /** A readiness gate of somebody else that is not open, such as that of a load balancer's controller. */
+  readonly closedForeignGate?: string;
   readonly ready: boolean;
+  /** Since when the Pod is Ready, by the clock of its node; milliseconds since the epoch. */
+  readonly readySince?: number;
   /** The probes of the container succeed. Does not depend on the readiness gate. */
   readonly containersReady: boolean;
   /** The container has passed its startup probe, and is not ready. */
@@ -95,7 +101,7 @@ export function podFacts(pod: Pod): PodFacts {
     inQuorum: findPodCondition(pod, inQuorumGate)?.status === 'True',
     withdrawnAt: gateClosedAt(pod, withdrawalReason),
     stoppingSince: gateClosedAt(pod, stoppingReason),
-    ready: findPodCondition(pod, 'Ready')?.status === 'True',
+    ...readinessFacts(pod),
     containersReady: probes?.status === 'True',
     failsReadiness: failsReadiness(pod),
     staleProbes: probes?.status === 'True' && isBeforeContainerStart(probes.lastTransitionTime, pod) ? true : undefined,
@@ -109,6 +115,18 @@ export function podFacts(pod: Pod): PodFacts {
     ...unreservedMetadata(pod),
     ...podAddressAndNode(pod),
   });
+}
+
+function readinessFacts(pod: Pod) {
+  const { status, lastTransitionTime } = { ...findPodCondition(pod, 'Ready') };
+  const isServing = pod.metadata?.labels?.[labels.serving] === 'true';
+  const gates = (pod.spec?.readinessGates ?? []).map(({ conditionType }) => conditionType);
+  return {
+    serving: isServing || undefined,
+    ready: status === 'True',
+    readySince: status === 'True' && lastTransitionTime ? parseTimeMs(lastTransitionTime) : undefined,
+    closedForeignGate: gates.find((gate) => gate !== inQuorumGate && findPodCondition(pod, gate)?.status !== 'True'),
+  };
 }
 
 /** The reason of a readiness gate that is closed for a defragmentation. */

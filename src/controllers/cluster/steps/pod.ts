@@ -54,6 +54,7 @@ export type PodStep =
   /** Changes an annotation, so that the kubelet syncs the Pod at once. */
   | { readonly kind: 'TouchPod'; readonly member: string; readonly uid: string; readonly at: string }
   | SetInQuorum
+  | { readonly kind: 'SetServing'; readonly member: string; readonly uid: string; readonly isServing: boolean }
   | { readonly kind: 'SetRole'; readonly member: string; readonly uid: string; readonly role: Role };
 
 /** How to execute and describe each step on the Pod of a member. */
@@ -110,6 +111,13 @@ export const podSteps: StepDefinitions<PodStep> = {
   SetInQuorum: {
     execute: ({ kube }, o, step) => kube.apply(podKind, readinessGatePatch(o, step), 'status'),
     describe: ({ inQuorum, message }) => `sets the readiness gate to ${inQuorum ? 'True' : 'False'}: ${message}`,
+  },
+  SetServing: {
+    execute: ({ kube }, o, { member, uid, isServing }) =>
+      kube.patch(podKind, namespacedName(o, member), {
+        metadata: { uid, labels: { [labels.serving]: isServing ? 'true' : null } },
+      }),
+    describe: ({ isServing }) => `${isServing ? 'sets' : 'removes'} the label ${labels.serving}`,
   },
   SetRole: {
     execute: ({ kube }, o, { member, uid, role }) =>

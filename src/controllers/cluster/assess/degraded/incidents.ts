@@ -5,6 +5,7 @@ import { hasOpenNote, notedIncident, type Incident, type Symptom } from '../../o
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed, Timer } from '../../observed/observed.ts';
 import { isConnected } from '../connections.ts';
+import { awaitsDNS } from '../dns.ts';
 import { healthyVoters, isHealthy, presumedVoters, voters } from '../members.ts';
 import { failingTimer, hasTimerLasted, recoveringTimer, unappliedTimer } from '../timers.ts';
 import { isHibernated } from '../wanted.ts';
@@ -91,7 +92,7 @@ function isRecovering(o: Observed, m: ObservedMember): boolean {
 /** The timers of members that fail or recover. They run until the end of an incident is noted. */
 export const incidentTimers = (o: Observed): readonly Timer[] =>
   voters(o).flatMap((m) => {
-    if (isFailing(o, m)) return [unappliedTimer(m), failingTimer(m)];
+    if (isFailing(o, m)) return [unappliedTimer(m), ...(awaitsDNS(o, m) ? [] : [failingTimer(m)])];
     if (isHealthy(m)) return hasOpenNote(m.latch) && isRecovering(o, m) ? [recoveringTimer(m)] : [];
     return m.answer.raft === undefined || m.answer.raft.isBusy === true ? [] : [unappliedTimer(m)];
   });

@@ -6,6 +6,7 @@ import { quorumSize } from '../../../../etcd/quorum.ts';
 import { hasOpenNote, notedIncident, type Incident } from '../../observed/degraded.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { awaitsDNS } from '../dns.ts';
 import { isInMemory } from '../medium.ts';
 import { healthyVoters, isHealthy, reachableAnswerOf, reachableLeaderOf, voterCount, voters } from '../members.ts';
 import { isRolling } from '../outdated.ts';
@@ -87,10 +88,10 @@ export function isKeptFromClients(o: Observed, m: ObservedMember): boolean {
   return m.pod?.inQuorum !== true || (isUnwell(o, m) && doOthersHaveQuorum(o, m));
 }
 
-/** The suspect, if it has been stuck or partitioned for so long, and the cluster works without it. */
+/** The suspect, if it has been stuck or partitioned for so long, and the cluster works without it. Not for lack of DNS. */
 function suspectFailingFor(o: Observed, ms: number): Suspect | undefined {
   const suspect = findDegradedMember(o) && suspectOf(o);
-  if (suspect === undefined || isHealthy(suspect.member)) return undefined;
+  if (suspect === undefined || isHealthy(suspect.member) || awaitsDNS(o, suspect.member)) return undefined;
   const m = suspect.member;
   return isFailing(o, m) && hasTimerLasted(o, failingTimer(m), ms) && doOthersHaveQuorum(o, m) ? suspect : undefined;
 }

@@ -37,7 +37,9 @@ import { slowMemberAdvice } from '../../gates/slow-members.ts';
 import { isFailing } from '../../assess/degraded/incidents.ts';
 import { describeNextMitigation } from '../../gates/degraded.ts';
 import { activeVoterCount, isAnnouncingVoter } from '../../assess/announcement.ts';
+import { awaitsDNS } from '../../assess/dns.ts';
 import { awaitsPlatform } from '../../assess/pod-start.ts';
+import { dnsAdvice, dnsCause } from '../../gates/dns.ts';
 import { podStartAdvice } from '../../gates/pod-start.ts';
 
 /**
@@ -118,6 +120,13 @@ const unhealthyMemberCases: readonly UnhealthyMemberCase[] = [
     is: (_, m) => exitedOnInconsistentData(m),
     describe: (_, members) => ({
       next: `${notReplacedMessage(members)}, because a person must decide which data is right.`,
+    }),
+  },
+  {
+    is: awaitsDNS,
+    describe: (o, members) => ({
+      next: `${notReplacedMessage(members)}, because ${dnsCause}: a new member would fail too.`,
+      action: dnsAdvice(o),
     }),
   },
   { is: isFailing, describe: (o) => ({ next: describeNextMitigation(o) }) },

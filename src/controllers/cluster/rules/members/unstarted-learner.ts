@@ -2,6 +2,7 @@
 // start or leave.
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { volumeLossReason } from '../../assess/data.ts';
+import { isDNSDown } from '../../assess/dns.ts';
 import { crashesOnSpec, isStuckLearner } from '../../assess/down.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
@@ -20,6 +21,7 @@ import { detailedMemberProblem, nodeProblem } from '../../assess/member-problems
 import { joinTicket } from '../../desired/ticket.ts';
 import { matchesDesired } from '../../desired/user-fields.ts';
 import { kubectl } from '../../gates/commands.ts';
+import { dnsAdvice, dnsCause } from '../../gates/dns.ts';
 import { departureOf } from '../../gates/leaving.ts';
 import { act, actIfAny, stalled, wait, waitUntil, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -126,6 +128,8 @@ function waitForJoin(o: Observed, m: ObservedMember): RuleVerdict {
     return stalled('RolloutStalled', `The new member ${m.name} does not start with the current spec: ${problem}.`, {
       action: `Fix or revert ${formatChangedFields(o)}. The operator then continues.`,
     });
+  if (isDNSDown(o))
+    return wait('WaitingForLearner', `The new member ${m.name} cannot join: ${dnsCause}.`, { action: dnsAdvice(o) });
   const isLate = isStuckLearner(o, m) && hasTimerLasted(o, stuckTimer(m), lateJoinMs);
   const held = wait(
     'WaitingForLearner',

@@ -3,6 +3,7 @@
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import type { Service } from '../../../../kube/objects.ts';
 import { formatList } from '../../../../values/sentence.ts';
+import { isToSelectServingLabel } from '../../assess/client-service.ts';
 import { clusterName } from '../../assess/identity.ts';
 import {
   addedSelectors,
@@ -53,7 +54,7 @@ function peersServiceSteps(o: Observed): Step[] {
 /** The step that creates or updates the client Service, unless it is as desired. */
 function clientServiceSteps(o: Observed): Step[] {
   const wanted = o.cluster.spec.service;
-  const desired = desiredClientService(clusterName(o), wanted);
+  const desired = desiredClientService(clusterName(o), wanted, isToSelectServingLabel(o));
   const live = liveServiceOf(o, desired);
   if (live === undefined) return [applyServiceStep(desired, live)];
   if (hasOtherLoadBalancerClass(live, desired)) return [updateClientServiceStep(o, live, withoutLoadBalancer(wanted))];
@@ -80,7 +81,7 @@ function applyServiceStep(service: Service, live: Service | undefined, without?:
  * removed only together with its load balancer. An IP family policy can only be replaced by another one.
  */
 function updateClientServiceStep(o: Observed, live: Service, wanted: ClientServiceSpec): Step {
-  const desired = desiredClientService(clusterName(o), wanted);
+  const desired = desiredClientService(clusterName(o), wanted, isToSelectServingLabel(o));
   const without = removedFields(fieldNamesOn(live), userFieldsOfService(clusterName(o), wanted));
   const isKept = (name: string) =>
     name === 'ipFamilyPolicy' || (name === 'loadBalancerClass' && isLoadBalancer(desired));

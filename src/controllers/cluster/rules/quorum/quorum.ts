@@ -5,8 +5,10 @@ import { availableConditionOf } from '../../../../crd/helpers/recovery.ts';
 import { quorumSize as quorumOf } from '../../../../etcd/quorum.ts';
 import { isCrashLooping, lastCrashOf, unresolvedCrashOf } from '../../assess/crashes.ts';
 import { mayHavePod, dataLossReason } from '../../assess/data.ts';
-import { losslessReturnAdvice } from '../../assess/dead-nodes.ts';
+import { losslessReturnAdvice, describeDeadNodes } from '../../assess/dead-nodes.ts';
 import { awaitsRemount, hasLastingDiskFault, isDamaged } from '../../assess/disk-faults.ts';
+import { isDNSDown } from '../../assess/dns.ts';
+import { isHanging } from '../../assess/down.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { awaitsLeader, isOnDeadNode, formatMemberNames, presumedVoters } from '../../assess/members.ts';
@@ -14,10 +16,12 @@ import { isBlocked, isNewMemberOverdue } from '../../assess/new-members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
 import { dataLeft, isLeaderless } from '../../assess/survivor.ts';
 import { formatDetailedMemberProblems } from '../../assess/member-problems.ts';
+import { isUnschedulable } from '../../assess/pod-start.ts';
 import { hasTimerLasted, refusingTimer } from '../../assess/timers.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { explainCrashes, isCurable } from '../../gates/crashes.ts';
 import { describeDamage, remountAdvice } from '../../gates/disk-faults.ts';
+import { dnsAdvice, dnsCause } from '../../gates/dns.ts';
 import {
   dataLossAdvice,
   describeLostData,
@@ -74,6 +78,8 @@ export const quorumRule = {
 /** Says whether the voters that a quorum needs crash, start, elect a leader, or are down. */
 const reportMissingVoters = (o: Observed, count: QuorumCount): Held =>
   stallOnCrashLoop(o, count) ??
+  stallOnDNS(o, count) ??
+  stallOnHangingMembers(o, count) ??
   waitForStartingMembers(o, count) ??
   waitForElection(o, count) ??
   stallOnQuorumLoss(o, count);
@@ -175,10 +181,32 @@ function stallOnCrashLoop(o: Observed, count: QuorumCount): Held | undefined {
     : quorumLost(o, count, crashes.cause, crashes.action);
 }
 
+/** Stalls if enough voters run, and cannot resolve each other's names. No recovery is advised: it would not help. */
+function stallOnDNS(o: Observed, { voters, needed }: QuorumCount): Held | undefined {
+  if (!isDNSDown(o) || voters.filter(awaitsLeader).length < needed) return undefined;
+  return stalled('QuorumLost', `The cluster accepts no writes: ${dnsCause}, so they elect no leader.`, {
+    next: 'The cluster works again some seconds after DNS does. The operator deletes nothing.',
+    action: dnsAdvice(o),
+    ...lacksQuorum,
+  });
+}
+
+/** Stalls if a quorum needs members that cannot even read their own database. */
+function stallOnHangingMembers(o: Observed, count: QuorumCount): Held | undefined {
+  const hanging = count.voters.filter((m) => isHanging(o, m));
+  if (count.voters.length - hanging.length >= count.needed) return undefined;
+  const message = `The cluster accepts no writes: etcd hangs on ${formatMemberNames(hanging)}, probably on stalled disks. Even local reads time out.`;
+  return stalled('QuorumLost', message, {
+    next: `${describeQuorumCondition(count)} The operator deletes nothing.`,
+    action: `Check the volumes and their storage system, and read the log: ${kubectl(o, `logs ${hanging[0]?.name ?? ''}`)}.`,
+    ...lacksQuorum,
+  });
+}
+
 /** Waits for quorum while voters are still starting. */
 function waitForStartingMembers(o: Observed, count: QuorumCount): Held | undefined {
   const members = count.voters.filter((m) => isStarting(o, m) && !isRetryingAfterCrash(o, m));
-  if (members.length === 0) return undefined;
+  if (members.length === 0 || isQuorumOnDeadNodes(o, count)) return undefined;
   const blocked = members.filter((m) => isBlocked(o, m));
   const action =
     blocked.length === 0
@@ -189,6 +217,15 @@ function waitForStartingMembers(o: Observed, count: QuorumCount): Held | undefin
     ...(action === undefined ? {} : { action }),
     ...lacksQuorum,
   });
+}
+
+/**
+ * Whether no start can bring the quorum back, because it needs members on dead nodes. Beside those, a Pod that finds no
+ * node has probably its volume there.
+ */
+function isQuorumOnDeadNodes(o: Observed, { voters, needed }: QuorumCount): boolean {
+  const others = voters.filter((m) => !isOnDeadNode(o, m) && !isUnschedulable(o, m));
+  return voters.some((m) => isOnDeadNode(o, m)) && others.length < needed;
 }
 
 /**
@@ -211,7 +248,7 @@ function crashAdvice(o: Observed, { voters }: QuorumCount): string | undefined {
 /** Whether the member's Pod is about to be created or scheduled, or has not run for long enough to answer. */
 function isStarting(o: Observed, m: ObservedMember): boolean {
   if (m.pod === undefined) return mayHavePod(o, m);
-  if (isOnDeadNode(o, m) || hasLastingDiskFault(m)) return false;
+  if (isOnDeadNode(o, m) || hasLastingDiskFault(m) || isHanging(o, m)) return false;
   const { deleting, containersReady, container } = m.pod;
   if (container.state === 'pending') return !isNewMemberOverdue(o, m);
   if (deleting || container.state === 'awaitsTicket') return true;
@@ -285,7 +322,7 @@ function stallOnQuorumLoss(o: Observed, count: QuorumCount): Held {
   const who =
     down.length === 1
       ? formatDetailedMemberProblems(o, down)
-      : `${formatMemberCount(down.length, voters)} ${state}: ${formatMemberNames(down)}`;
+      : `${formatMemberCount(down.length, voters)} ${state}: ${formatMemberNames(down)}${describeDeadNodes(o, down)}`;
   const known = [losslessReturnAdvice(o, down), crashAdvice(o, count) ?? remountAdvice(o, down)].filter(
     (each) => each !== undefined,
   );

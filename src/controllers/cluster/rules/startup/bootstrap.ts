@@ -2,6 +2,7 @@
 import { startsEmpty } from '../../../../crd/helpers/from-backup.ts';
 import { formatList, formatShortList } from '../../../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../../../values/time.ts';
+import { isDNSDown } from '../../assess/dns.ts';
 import { clusterName, hasStarted, latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { isReadyToStart, isVoter, listedPeers, formatMemberNames } from '../../assess/members.ts';
@@ -11,6 +12,7 @@ import { awaitsPlatform, isPodStartOverdue } from '../../assess/pod-start.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { joinTicket, bootstrapTicket } from '../../desired/ticket.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
+import { dnsAdvice, dnsCause } from '../../gates/dns.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { stallOnTLSFailure } from '../../gates/tls.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -173,12 +175,22 @@ function waitForFirstMembersReady(
 function waitForStart(o: Observed, record: Bootstrap): RuleVerdict {
   const members = o.members.filter((m) => record.members.includes(m.name) && !hasStarted(m));
   const problem = isBootstrapOverdue(o, record)
-    ? (stallOnEmptyLogs(o, members) ?? stallOnFailingMembers(o, members) ?? stallOnUnreachableMembers(o, members))
+    ? (stallOnDNS(o) ??
+      stallOnEmptyLogs(o, members) ??
+      stallOnFailingMembers(o, members) ??
+      stallOnUnreachableMembers(o, members))
     : undefined;
   if (problem !== undefined) return problem;
   return wait('WaitingForStart', `The first members are starting. Waiting for ${formatMembersWithCause(members)}.`, {
     lacks: ['started members'],
   });
+}
+
+function stallOnDNS(o: Observed): RuleVerdict | undefined {
+  const details = { action: dnsAdvice(o), lacks: ['started members'] } as const;
+  return isDNSDown(o)
+    ? stalled('NewMemberStuck', `The first members find no leader: ${dnsCause}.`, details)
+    : undefined;
 }
 
 /**

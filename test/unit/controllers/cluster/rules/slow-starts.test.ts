@@ -237,7 +237,9 @@ test.each([
   const first = (short: string, is: MemberModifier) => member(short, ticket('new'), is);
   const o = observed(
     bootstrapping(first('a', early), first('b', having(other)), first('c', having(other))),
-    withStatus({ bootstrap: { ...bootstrapStatus, size: 3, members: namesOf('a', 'b', 'c'), startTime: ago(190) } }),
+    withStatus({
+      bootstrap: { ...bootstrapStatus, size: 3, members: [...namesOf('a', 'b', 'c')], startTime: ago(190) },
+    }),
   );
   expect(bootstrapRule.decide(o)?.reason).toBe(reason);
 });

@@ -1,0 +1,65 @@
+// A client Service of the type LoadBalancer, with real EndpointSlices and a model of the load balancer: through an
+// upgrade of the operator, a rollout, and a rollback of the operator.
+import { labels } from '../../src/crd/labels.ts';
+import { prepareEarlierRelease } from '../support/e2e/earlier-release.ts';
+import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../support/e2e/failures.ts';
+import { serviceKind } from '../support/e2e/kinds.ts';
+import { expectPodsRecreated, memberPods } from '../support/e2e/members.ts';
+import { installEarlierRelease, replaceOperator } from '../support/e2e/operator-upgrades.ts';
+import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { createClusterWithWriter, expectServedThroughout } from '../support/e2e/under-writer.ts';
+import { expectThroughout, until } from '../support/e2e/wait.ts';
+import { LaggingLoadBalancer } from '../support/load-balancer.ts';
+
+const service = { type: 'LoadBalancer' } as const;
+
+/** The UIDs of the Pods in the EndpointSlices of the client Service, ready or not. */
+async function endpointsOf({ api, namespace }: ScenarioRun): Promise<readonly string[]> {
+  const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?labelSelector=kubernetes.io/service-name=etcd-client`;
+  const { items }: { items: { endpoints: { targetRef: { uid: string } }[] | null }[] } = JSON.parse(
+    await api.raw('GET', path),
+  );
+  return items.flatMap(({ endpoints }) => endpoints ?? []).map(({ targetRef }) => targetRef.uid);
+}
+
+/** Changes the operator, and waits until it has set its selector. All three members stay endpoints. */
+function changeOperator(run: ScenarioRun, change: Promise<unknown>, serving: string | undefined): Promise<unknown> {
+  const hasSelector = async () => {
+    const { spec } = await run.api.get(serviceKind, { namespace: run.namespace, name: 'etcd-client' });
+    return spec?.selector?.[labels.serving] === serving ? { is: true } : { seen: JSON.stringify(spec?.selector) };
+  };
+  const done = change.then(() => until('the selector of this operator', hasSelector));
+  return expectThroughout('three endpoints', done, async () => {
+    const { length } = await endpointsOf(run);
+    return length === 3 ? { is: true } : { seen: `${length} endpoints` };
+  });
+}
+
+export const loadBalancer: Scenario = {
+  name: 'load-balancer',
+  level: 'full',
+  group: 'operator',
+  onlyLocal: true,
+  prepare: (report) => prepareEarlierRelease(report, 'previous-release'),
+  run: async (run) => {
+    await installEarlierRelease(run, 'previous-release');
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, service });
+    await changeOperator(run, replaceOperator(run), 'true');
+
+    const before = await memberPods(run, 'etcd');
+    const balancer = new LaggingLoadBalancer(6_000);
+    const change = { service: { ...service, propagationDelay: '10s' }, etcd: { snapshotCount: 20_000 } };
+    const rollout = applyCluster(run, 'etcd', { size: 3, ...change }).then(() => waitUntilSettled(run, 'etcd'));
+    await expectThroughout('clients of the load balancer to be served', rollout, async () => {
+      const [pods, endpoints] = await Promise.all([memberPods(run, 'etcd'), endpointsOf(run)]);
+      balancer.observe(Date.now(), pods, ({ metadata }) => endpoints.includes(metadata?.uid ?? ''));
+      return balancer.faults.size === 0 ? { is: true } : { seen: [...balancer.faults].join() };
+    });
+    await expectPodsRecreated(run, 'etcd', before);
+
+    await changeOperator(run, installEarlierRelease(run, 'previous-release'), undefined);
+    assertInvariant((await endpointsOf(run)).length === 3, 'the rollback has taken members out of the Service');
+    await expectServedThroughout(writer, 3);
+  },
+};
