@@ -3,7 +3,14 @@
 import { Agent, get, type IncomingMessage, type RequestOptions } from 'node:http';
 import { Agent as SecureAgent, get as getSecurely } from 'node:https';
 import { EtcdError } from '../errors.ts';
-import { linesWith, metricSamples, metricValue } from '../values/prometheus.ts';
+import {
+  linesWith,
+  metricSamples,
+  metricValue,
+  familyOf,
+  splitFamilies,
+  type MetricsPage,
+} from '../values/prometheus.ts';
 import { joinHostPort } from '../values/server-name.ts';
 import { readBoundedText } from './bounded-text.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
@@ -58,17 +65,18 @@ export async function fetchUnresponsiveCause(at: Endpoint, milliseconds: number)
  * Whether the metrics show a running defragmentation. Before 3.4.18, only the count of calls says so. For etcd, a call
  * lasts until the work is done, also if the client has given up.
  */
-function isDefragmenting(metrics: string): boolean {
+function isDefragmenting(metrics: MetricsPage): boolean {
   const inflight = metricValue(metrics, 'etcd_disk_defrag_inflight');
   return inflight === undefined ? isCallRunning(metrics, 'Defragment') : inflight === 1;
 }
 
 /** Whether the member works on a gRPC call of this method. */
-function isCallRunning(metrics: string, method: string): boolean {
-  const lines = linesWith(metrics, `grpc_method="${method}"`);
-  const calls = (state: string): number =>
-    metricSamples(lines, `grpc_server_${state}_total`).reduce((sum, { value }) => sum + value, 0);
-  return calls('started') > calls('handled');
+function isCallRunning(metrics: MetricsPage, method: string): boolean {
+  const calls = (name: string): number => {
+    const lines = linesWith(familyOf(metrics, name), `grpc_method="${method}"`);
+    return metricSamples(lines, name).reduce((sum, { value }) => sum + value, 0);
+  };
+  return calls('grpc_server_started_total') > calls('grpc_server_handled_total');
 }
 
 /** Reads from a new member's metrics how far it has caught up. */
@@ -79,14 +87,14 @@ export async function fetchJoinProgress(at: Endpoint, milliseconds: number): Pro
 }
 
 /** Whether a Prometheus page has a sample of this metric above zero. */
-const hasPositiveSample = (metrics: string, name: string): boolean =>
+const hasPositiveSample = (metrics: MetricsPage, name: string): boolean =>
   metricSamples(metrics, name).some(({ value }) => value > 0);
 
 /**
  * Reads from a new member's Prometheus metrics how far it has caught up: the applied entries, and whether it is
  * receiving a snapshot.
  */
-export function parseJoinProgress(metrics: string): JoinProgress {
+export function parseJoinProgress(metrics: MetricsPage): JoinProgress {
   const isCopying =
     hasPositiveSample(metrics, 'etcd_network_snapshot_receive_inflights_total') ||
     hasPositiveSample(metrics, 'etcd_server_snapshot_apply_in_progress_total');
@@ -122,7 +130,8 @@ interface ParsedMemberMetrics extends MemberMetrics {
  * <revision>`, `etcd_debugging_mvcc_compact_revision <revision>`, `go_memstats_sys_bytes
  * <bytes>` and `etcd_server_proposals_committed_total <index>`.
  */
-export function parseMemberMetrics(metrics: string): ParsedMemberMetrics {
+export function parseMemberMetrics(page: string): ParsedMemberMetrics {
+  const metrics = splitFamilies(page);
   const found = metricSamples(metrics, 'etcd_network_active_peers').flatMap(
     ({ labels: { Local: local, Remote: remote }, value }) =>
       isHexID(local) && isHexID(remote) ? [{ local: parseHexID(local), remote: parseHexID(remote), value }] : [],
@@ -146,7 +155,7 @@ export function parseMemberMetrics(metrics: string): ParsedMemberMetrics {
   };
 }
 
-function parseRaftMetrics(metrics: string): RaftMetrics | undefined {
+function parseRaftMetrics(metrics: MetricsPage): RaftMetrics | undefined {
   const fsyncs = metricValue(metrics, 'etcd_disk_wal_fsync_duration_seconds_count');
   if (fsyncs === undefined) return undefined;
   const { applied, isCopying } = parseJoinProgress(metrics);
@@ -164,14 +173,14 @@ function parseRaftMetrics(metrics: string): RaftMetrics | undefined {
 }
 
 /** etcd counts each compaction twice: after its work on the index, and after its work on the database. */
-function parseCompactionCounts(metrics: string): MemberMetrics['compactions'] {
+function parseCompactionCounts(metrics: MetricsPage): MemberMetrics['compactions'] {
   const begun = metricValue(metrics, 'etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds_count');
   const finished = metricValue(metrics, 'etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count');
   return begun === undefined || finished === undefined ? undefined : { finished, isRunning: begun > finished };
 }
 
 /** How often a member has probed each peer, from its round-trip time metric. */
-function parseProbeCounts(metrics: string): MemberMetrics['probes'] {
+function parseProbeCounts(metrics: MetricsPage): MemberMetrics['probes'] {
   return metricSamples(metrics, 'etcd_network_peer_round_trip_time_seconds_count').flatMap(
     ({ labels: { To: peer }, value }) => (isHexID(peer) ? [{ peer: parseHexID(peer), count: value }] : []),
   );

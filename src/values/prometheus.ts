@@ -7,6 +7,29 @@ export interface MetricSample {
   readonly value: number;
 }
 
+/** A page as text, or split by `splitFamilies`. */
+export type MetricsPage = string | ReadonlyMap<string, string>;
+
+const typeComment = '# TYPE ';
+
+/**
+ * Splits a page into its metric families in one pass, for a reader of many metrics. Each family begins with its TYPE
+ * comment. The text before the first one has the empty name.
+ */
+export function splitFamilies(page: string): ReadonlyMap<string, string> {
+  const [untyped = '', ...families] = page.split(typeComment);
+  const entries = families.map(
+    (text) => [text.slice(0, text.indexOf(' ')), text.slice(text.indexOf('\n') + 1)] as const,
+  );
+  return new Map([['', untyped], ...entries]);
+}
+
+/** The part of a page that has the samples of this metric. */
+export const familyOf = (page: MetricsPage, name: string): string =>
+  typeof page === 'string'
+    ? page
+    : (page.get(name) ?? page.get(name.replace(/_(count|sum|bucket)$/, '')) ?? page.get('') ?? '');
+
 /** The lines of a page that contain this text. Much faster than a regular expression over the whole page. */
 export function linesWith(page: string, text: string): string {
   let lines = '';
@@ -19,8 +42,8 @@ export function linesWith(page: string, text: string): string {
 }
 
 /** Parses all samples of the metric with exactly this name from a Prometheus metrics page, in their order. */
-export const metricSamples = (page: string, name: string): readonly MetricSample[] =>
-  [...linesWith(page, name).matchAll(new RegExp(`^${name}(?:\\{(.*)\\})? (\\S+)`, 'gm'))].map(
+export const metricSamples = (page: MetricsPage, name: string): readonly MetricSample[] =>
+  [...linesWith(familyOf(page, name), name).matchAll(new RegExp(`^${name}(?:\\{(.*)\\})? (\\S+)`, 'gm'))].map(
     ([, labels = '', value]) => ({
       labels: parseLabels(labels),
       value: Number(value),
@@ -28,7 +51,7 @@ export const metricSamples = (page: string, name: string): readonly MetricSample
   );
 
 /** The value of a metric without labels. Undefined if the page lacks it. */
-export const metricValue = (page: string, name: string): number | undefined =>
+export const metricValue = (page: MetricsPage, name: string): number | undefined =>
   metricSamples(page, name).find(({ labels }) => Object.keys(labels).length === 0)?.value;
 
 /**

@@ -14,7 +14,9 @@ const page = `# HELP etcd_network_active_peers The current number of active peer
 etcd_network_active_peers{Local="8e9e05c52164694d",Remote="fd422379fda50e48"} 1
 etcd_network_active_peers{Local="8e9e05c52164694d",Remote="91bc3c398fb3c146"} 0
 etcd_network_active_peers{Local="8e9e05c52164694d",Remote="1"} 2
+# TYPE etcd_network_client_grpc_received_bytes_total counter
 etcd_network_client_grpc_received_bytes_total 139
+# TYPE etcd_network_peer_round_trip_time_seconds histogram
 etcd_network_peer_round_trip_time_seconds_bucket{To="91bc3c398fb3c146",le="0.0001"} 4
 etcd_network_peer_round_trip_time_seconds_sum{To="91bc3c398fb3c146"} 0.001
 etcd_network_peer_round_trip_time_seconds_count{To="91bc3c398fb3c146"} 4

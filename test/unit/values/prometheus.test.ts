@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { linesWith, metricLabel, metricSamples, metricValue } from '../../../src/values/prometheus.ts';
+import { linesWith, metricLabel, metricSamples, metricValue, splitFamilies } from '../../../src/values/prometheus.ts';
 
 const page = `# HELP size The size.
 # TYPE size gauge
@@ -41,4 +41,24 @@ test('the search for lines finds each line with the text once', () => {
 test('the label of an info metric comes from the sample with the value 1', () => {
   expect(metricLabel(page, 'version', 'server')).toBe('3.6.4');
   expect(metricLabel('', 'version', 'server')).toBeUndefined();
+});
+
+test('a page that is split into families has the same samples', () => {
+  const suffixes = ['', '_count', '_sum', '_bucket'];
+  const names = ['a', 'a_b', 'b_total', 'ab'];
+  const family = fc.record({
+    name: fc.constantFrom(...names),
+    samples: fc.array(fc.tuple(fc.constantFrom(...suffixes), fc.nat())),
+  });
+  const property = fc.property(fc.uniqueArray(family, { selector: ({ name }) => name }), (families) => {
+    const lines = families.flatMap(({ name, samples }) => [
+      `# HELP ${name} Text.`,
+      `# TYPE ${name} histogram`,
+      ...samples.map(([suffix, value]) => `${name}${suffix}{le="1"} ${String(value)}`),
+    ]);
+    const text = `${lines.join('\n')}\n`;
+    for (const name of names.flatMap((each) => suffixes.map((suffix) => `${each}${suffix}`)))
+      expect(metricSamples(splitFamilies(text), name)).toEqual(metricSamples(text, name));
+  });
+  fc.assert(property, { seed: 1, numRuns: 200 });
 });
