@@ -6,6 +6,7 @@ import { sizeUpdateIntervalMs } from './space.ts';
 import { raftSnapshotBaselines } from './upgrade-path.ts';
 import { samplesToKeep } from './degraded/samples.ts';
 import { canVoteBeforeServing } from './announcement.ts';
+import { raftIndexOf } from './members.ts';
 import { listedMemberID } from './timers.ts';
 
 /**
@@ -38,8 +39,12 @@ export function toEarlierObservation(o: Observed): EarlierObservation {
     numbersAt: o.earlier?.numbersAt ?? 0,
     since: timerStarts(o),
     ...(samples && { samples }),
+    ...entriesFromOf(o),
   };
 }
+
+const entriesFromOf = (o: Observed): Pick<EarlierObservation, 'entriesFrom'> =>
+  o.cluster.status?.plan?.reason === 'WritingEntries' ? { entriesFrom: o.earlier?.entriesFrom ?? raftIndexOf(o) } : {};
 
 /**
  * Sets `numbersAt`, the time of the last update of database sizes in the status, after a status write in which they

@@ -28,6 +28,8 @@ interface VerdictMessages {
   readonly next?: string;
   /** What the user must do, with the complete command. */
   readonly action?: string;
+  /** How far the work is. Keep such figures out of `message`: each change of it is a write of the status. */
+  readonly progress?: Progress | undefined;
 }
 
 /** A verdict that executes steps. */
@@ -48,8 +50,6 @@ export interface Held extends VerdictMessages {
   readonly lacks: UnmetNeeds;
   /** When the wait ends, or the operator acts; milliseconds since the epoch. */
   readonly until?: number;
-  /** How far the awaited work is. Keep such figures out of `message`: each change of it is a write of the status. */
-  readonly progress?: Progress | undefined;
   /** The spec asks for this state. */
   readonly settles?: true;
 }
@@ -83,7 +83,7 @@ export const act = (
   reason: Reason,
   message: string,
   steps: Steps,
-  details: Pick<VerdictMessages, 'next' | 'action'> = {},
+  details: Pick<VerdictMessages, 'next' | 'action' | 'progress'> = {},
 ): Act => ({
   kind: 'act',
   reason,

@@ -13,10 +13,12 @@ import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../../crd/kinds.ts';
 import { labels as ownLabels } from '../../../crd/labels.ts';
 import { isReservedLabelOnClaims } from '../../../crd/schema/patterns.ts';
+import type { Progress } from '../../../crd/schema/progress.ts';
 import { firstAllowedHost } from '../../../etcd/endpoint.ts';
 import { panicsOnAuthStatus } from '../../../etcd/rpc-versions.ts';
 import { isMinorAbove, compareVersionStrings } from '../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../etcd/versions.ts';
+import { maxDefaultSnapshotCount } from '../../../etcd/wal.ts';
 import { hash } from '../../../values/hash.ts';
 import { memoizeByObject } from '../../../values/memo.ts';
 import { withFullStop } from '../../../values/sentence.ts';
@@ -247,8 +249,21 @@ function forceRaftSnapshots(
     'WritingEntries',
     `Before etcd ${next}, ${formatMemberNames(unproven)} must write a raft snapshot. So the operator writes log entries, which change no key and no revision.`,
     [entries],
+    {
+      progress: entriesProgressOf(o, after, enough),
+      ...(enough > maxDefaultSnapshotCount && { next: slowCountNote(enough) }),
+    },
   );
 }
+
+/** The total is an upper bound: etcd does not say how many entries have followed its last raft snapshot. */
+function entriesProgressOf({ earlier }: Observed, index: number, total: number): Progress | undefined {
+  const done = index - (earlier?.entriesFrom ?? index);
+  return done < total ? { done: Math.max(0, done), total, unit: 'Entries' } : undefined;
+}
+
+const slowCountNote = (count: number): string =>
+  `This takes up to ${String(count)} entries, because of \`etcd.snapshotCount\`. With its default, it takes at most ${String(maxDefaultSnapshotCount)}.`;
 
 /**
  * The most raft log entries that one step writes to force a raft snapshot. More take longer than a step is allowed to

@@ -167,6 +167,8 @@ export interface EarlierObservation {
    * it.
    */
   readonly raftSnapshots?: Readonly<Record<string, number>>;
+  /** The raft index at which the operator began to write entries for a raft snapshot. Absent while it writes none. */
+  readonly entriesFrom?: number;
   /** By timer (assess/timers.ts): since when every observation has seen it; milliseconds since the epoch. */
   readonly since: Timers;
   /** The newest first. Absent while no voter is late or fails. */

@@ -11,10 +11,12 @@ import {
   type Modifier,
   unreachable,
   withStatus,
+  withSpec,
 } from '../../../../support/builders/observed.ts';
 import { timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { allAt, voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
+import { exampleSpec } from '../desired/example.ts';
 
 const waits = (reason: string) => ({ kind: 'wait', reason, holds: [] }) as const;
 const acts = (reason: string, ...steps: readonly string[]) => ({ kind: 'act', reason, steps }) as const;
@@ -77,6 +79,15 @@ testRuleTable(rolloutRule, {
     given: observed(allAt('3.5.35', { raftSnapshots: 0 }), wantsVersion('3.6.16')),
     expected: acts('WritingEntries', 'WriteEntries behind 1000'),
     mentions: ['3.6'],
+  },
+  'a large snapshotCount is named as the cause of many entries': {
+    given: observed(
+      withSpec({ etcd: { ...exampleSpec().etcd, snapshotCount: 100_000 } }),
+      allAt('3.6.16', { raftSnapshots: 0 }),
+      wantsVersion('3.7.3'),
+    ),
+    expected: acts('WritingEntries', 'WriteEntries behind 1000'),
+    mentions: ['100000', 'etcd.snapshotCount'],
   },
   'a raft snapshot under 3.5 does not count for 3.7': {
     given: observed(allAt('3.6.16', {}, latched({ version: '3.6.16', raftSnapshot: '3.5' })), wantsVersion('3.7.3')),
