@@ -152,7 +152,7 @@ ${generatedHeader('src/crd/reasons')}
 
 \`status.plan.reason\` says in one word what the operator does or waits for. The same word is in the conditions, the Events and the log.
 
-Other pages have the reasons of [the condition \`BackedUp\`](backups.md#see-what-can-be-restored), of [restore tests](backups.md#prove-the-backups), and of [EtcdUsers](applications.md#when-an-etcduser-is-not-ready).
+Other pages have the reasons of [the condition \`BackedUp\`](backups.md#if-backups-fail), of [restore tests](backup-reference.md#restore-tests), and of [EtcdUsers](applications.md#when-an-etcduser-is-not-ready).
 
 ${sections.join('\n')}`;
 }

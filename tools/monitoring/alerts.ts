@@ -274,7 +274,7 @@ const dataAlerts: readonly Alert[] = [
     impact: 'After a loss of all volumes, these writes are lost. When etcd compacts them, the history is interrupted.',
     diagnosis: `${describeCommand} has the cause in the condition \`BackedUp\`.`,
     mitigation:
-      'Fix the cause. The recorder then catches up. If it is too far behind, it leaves a gap, and the operator takes a new base. See [backups](backups.md#see-what-can-be-restored).',
+      'Fix the cause. The recorder then catches up. If it is too far behind, it leaves a gap, and the operator takes a new base. See [backups](backups.md#if-backups-fail).',
   },
   {
     name: 'EtcdHistoryTrialFailed',
@@ -289,7 +289,7 @@ const dataAlerts: readonly Alert[] = [
     impact: 'A restore to a point in time in these hours probably fails too. The snapshots are as good as before.',
     diagnosis: `${describeCommand} has the cause in \`status.backup.trial\`.`,
     mitigation:
-      'Fix the cause. If the history is damaged, take a snapshot. See [backups](backups.md#prove-the-backups).',
+      'Fix the cause. If the history is damaged, take a snapshot. See [backups](backup-reference.md#restore-tests).',
   },
   {
     name: 'EtcdCertificateEndsSoon',

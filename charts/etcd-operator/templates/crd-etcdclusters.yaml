@@ -3461,7 +3461,7 @@ spec:
                           cause:
                             type: string
                             maxLength: 253
-                            description: The cause in one word. docs/backups.md explains each.
+                            description: The cause in one word. docs/backup-reference.md explains each.
                         required:
                           - from
                           - cause
@@ -3533,7 +3533,7 @@ spec:
                         reason:
                           type: string
                           maxLength: 128
-                          description: The reason in one word. docs/backups.md explains each.
+                          description: The reason in one word. docs/backup-reference.md explains each.
                         message:
                           type: string
                           maxLength: 1024

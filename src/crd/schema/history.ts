@@ -24,7 +24,7 @@ export const historySchema = object(
 const interruptionSchema = object('A time to which no restore is possible.', {
   from: time('The last time before it that can be restored.'),
   until: Type.Optional(time('The first time after it that can be restored. Absent until the next snapshot.')),
-  cause: openEnum('The cause in one word. docs/backups.md explains each.'),
+  cause: openEnum('The cause in one word. docs/backup-reference.md explains each.'),
 });
 
 /** The schema of a time span in which the continuous backup lagged, or had a wrong clock. */
@@ -49,7 +49,7 @@ const historyTrialSchema = object(
   {
     time: time('When the restore test ended.'),
     result: openEnum<'Succeeded' | 'Failed'>('Succeeded or Failed.'),
-    reason: text('The reason in one word. docs/backups.md explains each.', { maxLength: 128 }),
+    reason: text('The reason in one word. docs/backup-reference.md explains each.', { maxLength: 128 }),
     message: text('What the restore test has verified, or why it has failed.', { maxLength: 1024 }),
     comparedRevision: Type.Optional(
       revisionField('The last revision at which the restored data had the hash that the recorder has stored.'),

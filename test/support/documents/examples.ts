@@ -5,11 +5,12 @@ import { expectGolden } from '../golden-files.ts';
 
 /**
  * Asserts that a documentation page shows exactly this output, from the line `$ command` to the end of its code block.
+ * A page that shows the command several times has one output for each, in its order.
  */
-export function expectExample(page: string, command: string, output: string): void {
+export function expectExample(page: string, command: string, ...outputs: readonly string[]): void {
   const prompt = `$ ${command}\n`;
-  const parts = readFileSync(page, 'utf8').split(prompt);
-  expect({ prompt, found: parts.length - 1 }).toEqual({ prompt, found: 1 });
-  const [before = '', after = ''] = parts;
-  expectGolden(page, `${before}${prompt}${output.trimEnd()}${after.slice(after.search(/\n```$/m))}`);
+  const [before = '', ...examples] = readFileSync(page, 'utf8').split(prompt);
+  expect({ prompt, found: examples.length }).toEqual({ prompt, found: outputs.length });
+  const shown = examples.map((after, i) => `${outputs[i]?.trimEnd() ?? ''}${after.slice(after.search(/\n```$/m))}`);
+  expectGolden(page, [before, ...shown].join(prompt));
 }

@@ -15,7 +15,7 @@ const writesPerSecond = 200;
 /** The defaults of Kubernetes. `taint`: --node-monitor-grace-period, and one --node-monitor-period. */
 const kubernetesSeconds = { taint: 50 + 5, toleration: 300, gracePeriod: 30 };
 
-/** What docs/backups.md allows for scheduling the next Pod, pulling its image, and starting it. */
+/** What docs/backup-reference.md allows for scheduling the next Pod, pulling its image, and starting it. */
 const startSeconds = 90;
 
 /** From the loss of its node until Kubernetes deletes this Pod. */

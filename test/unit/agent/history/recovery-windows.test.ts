@@ -238,7 +238,7 @@ const lineageOf = ({ task: { earlierIDs, cluster } }: SimulatedBackup) => [...ea
 
 /**
  * If a wrong clock makes a cluster overlap with its successor, only a restore in place knows their order:
- * docs/backups.md#clocks.
+ * docs/backup-reference.md#clocks.
  */
 function newestTarget(world: SimulatedBackup, events: readonly Event[]) {
   const mayOverlap = events.some(({ kind }) => kind === 'generation with a wrong clock');

@@ -1,0 +1,51 @@
+// The guides show what the plugin really prints. `npm run check -- --write` writes their screens again.
+import { expect, test } from '@jest/globals';
+import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
+import { commands } from '../../../src/plugin/commands.ts';
+import { historyScreen } from '../../../src/plugin/history-screen.ts';
+import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
+import { defaulted } from '../../support/builders/cluster-specs.ts';
+import { expectExample } from '../../support/documents/examples.ts';
+
+const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'etcd-backups' } } as const;
+const cluster: EtcdCluster = {
+  metadata: { namespace: 'default', name: 'etcd' },
+  spec: defaulted({ backup: { destination, history: {} } }),
+  status: { observedGeneration: 1, clusterID: 'cdf818194e3a8c32' },
+};
+
+/** Has the cluster of the guides, and its snapshots. It completes a `generateName`, as Kubernetes does. */
+class WithCluster extends Kubectl {
+  override read([verb, kind = '']: readonly string[], { input = '' }: { readonly input?: string } = {}) {
+    // Without the permission for Leases, the plugin says nothing about the operator.
+    if (kind.startsWith('leases')) return Promise.reject(new KubectlError('Forbidden'));
+    const found = kind.startsWith('etcdclusters') ? cluster : { spec: { clusterName: 'etcd' } };
+    if (verb !== 'create') return Promise.resolve(JSON.stringify(found));
+    const { metadata } = JSON.parse(input);
+    return Promise.resolve(JSON.stringify({ metadata: { name: `${metadata.generateName}x7k4q`, ...metadata } }));
+  }
+}
+
+test.each([
+  ['backups', 'snapshot etcd'],
+  ['backups', 'restore snapshot-x7k4q etcd-copy'],
+])('docs/%s.md has the answer to `%s`', async (page, line) => {
+  const [name = '', ...words] = line.split(' ');
+  const args = words.filter((word) => !word.startsWith('--'));
+  const options = Object.fromEntries(words.slice(args.length).map((flag) => [flag.slice(2), true]));
+  const said: string[] = [];
+  const say = (text: string) => void said.push(text);
+  await commands[name]?.run({ kubectl: new WithCluster([]), args, options, say, warn: say });
+  expect(said).not.toEqual([]);
+  expectExample(`docs/${page}.md`, `kubectl etcdc ${line}`, said.join(''));
+});
+
+test('docs/backups.md has the screen of a recovery window', () => {
+  const message =
+    'A restore replayed the writes from 2026-01-30T02:00:00Z to 2026-01-31T02:01:10Z (revision 912004). At revision 903518, the data had the same hash as the cluster.';
+  const trial = { time: '2026-01-31T02:04:00Z', result: 'Succeeded', reason: 'SameHash', message };
+  const backup = { from: '2026-01-28T09:30:00Z', until: '2026-01-31T09:24:30Z', size: '1.2Gi', trial };
+  const clock = { now: Date.parse('2026-01-31T09:25:00Z'), zone: () => 3_600_000 };
+  const screen = historyScreen({ ...cluster, status: { observedGeneration: 1, backup } }, clock);
+  expectExample('docs/backups.md', 'kubectl etcdc history etcd', screen);
+});
