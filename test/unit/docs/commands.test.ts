@@ -50,7 +50,8 @@ describe('a program knows the options of', () => {
 
   test.each(textsOf(at('help')).filter((text) => text.startsWith('kubectl ')))('%s', async (text) => {
     const said: string[] = [];
-    const [, , ...args] = text.split(' ');
+    // After `--`, the option --help would be one of etcdctl, and the plugin would ask Kubernetes.
+    const [, , ...args] = text.replace(/ -- .*/, '').split(' ');
     const help = args[0] === 'help' ? [] : ['--help'];
     expect(await runPlugin([...args, ...help], (words) => said.push(words))).toBe(0);
     expect(said.join('')).toContain('Usage: kubectl etcdc');
