@@ -39,7 +39,10 @@ test('each example with authentication has TLS between members', () => {
   expect(withUsers.filter(({ tls }) => tls?.peer?.mode !== 'Require').map(({ page }) => page)).toEqual([]);
 });
 
-test.each([['backups', 'backup']])('docs/%s.md shows the sample %s.yaml, which its commands apply', (page, sample) => {
+test.each([
+  ['backups', 'backup'],
+  ['restore', 'restore'],
+])('docs/%s.md shows the sample %s.yaml, which its commands apply', (page, sample) => {
   const shown = blocksOf(`docs/${page}.md`).map(({ text }) => `${text}\n`);
   expect(shown).toContain(readFileSync(`manifests/samples/${sample}.yaml`, 'utf8'));
 });

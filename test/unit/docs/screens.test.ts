@@ -29,10 +29,11 @@ class WithCluster extends Kubectl {
 test.each([
   ['backups', 'snapshot etcd'],
   ['backups', 'restore snapshot-x7k4q etcd-copy'],
+  ['restore', 'restore first --in-place'],
 ])('docs/%s.md has the answer to `%s`', async (page, line) => {
   const [name = '', ...words] = line.split(' ');
   const args = words.filter((word) => !word.startsWith('--'));
-  const options = Object.fromEntries(words.slice(args.length).map((flag) => [flag.slice(2), true]));
+  const options = Object.fromEntries([...words.slice(args.length), '--yes'].map((flag) => [flag.slice(2), true]));
   const said: string[] = [];
   const say = (text: string) => void said.push(text);
   await commands[name]?.run({ kubectl: new WithCluster([]), args, options, say, warn: say });
