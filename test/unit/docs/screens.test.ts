@@ -4,7 +4,9 @@ import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { commands } from '../../../src/plugin/commands.ts';
 import { historyScreen } from '../../../src/plugin/history-screen.ts';
 import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
+import { statusScreen } from '../../../src/plugin/status-screen.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
+import { sceneOf } from '../../support/describe/play.ts';
 import { expectExample } from '../../support/documents/examples.ts';
 
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'etcd-backups' } } as const;
@@ -50,3 +52,22 @@ test('docs/backups.md has the screen of a recovery window', () => {
   const screen = historyScreen({ ...cluster, status: { observedGeneration: 1, backup } }, clock);
   expectExample('docs/backups.md', 'kubectl etcdc history etcd', screen);
 });
+
+/** The status screen in a situation of test/support/describe, with the name and namespace that the guides use. */
+async function screenOf(title: string): Promise<string> {
+  const scene = await sceneOf(title);
+  // Kubernetes deletes a volume some seconds after its PVC.
+  if (title.endsWith('are lost')) await scene.ticks(5);
+  const { env } = scene;
+  const renamed = JSON.stringify(await env.cluster())
+    .replaceAll(/\bshop\b/g, 'etcd')
+    .replaceAll(/\bprod\b/g, 'default');
+  return statusScreen(JSON.parse(renamed), { now: env.now });
+}
+
+test.each([['lost-quorum', ['two volumes of three are lost', 'two of three nodes are down']]])(
+  'docs/%s.md has the status screens of %j',
+  async (page, titles) => {
+    expectExample(`docs/${page}.md`, 'kubectl etcdc status etcd', ...(await Promise.all(titles.map(screenOf))));
+  },
+);
