@@ -74,7 +74,7 @@ const thirdPartyCommand =
 
 /** Matches documented kubectl commands of a migration, which need an etcd that the operator does not manage. */
 const migrationCommand =
-  /^kubectl (?:apply -f (?:shop|old)\.yaml|-n prod \w+ (?:statefulset\/|service\/etcd |etcd-0 |pod .*etcd-feeder|etcdcluster\/shop (?:--for=condition=ReadyToSwitch|.*standby)))/;
+  /^kubectl (?:apply -f (?:shop|old)\.yaml|-n prod \w+ (?:statefulset\/|service\/etcd |etcd-0 |pod .*etcd-feeder|etcdcluster\/shop (?:.*ReadyToSwitch|.*standby)))/;
 
 /** Decides from its text which kind of test covers a documented command. */
 export function testedByOf({ text }: Command): TestedBy {
@@ -107,6 +107,7 @@ export const untestedCommands: Readonly<Record<string, string>> = {
   'tar ': 'the scenario `plugin-released` runs the built plugin',
   'kubectl apply -f shop.yaml': 'the scenario `move-in-bitnami` does the same',
   'kubectl -n prod get statefulset/': 'only reads',
+  'kubectl -n prod get etcdcluster/shop ': 'only reads',
   'kubectl -n prod wait etcdcluster/shop ': 'only reads',
   'kubectl -n prod delete statefulset/': 'the scenario `move-in-bitnami` runs it from the status',
   'kubectl -n prod get service/etcd ': 'only reads',

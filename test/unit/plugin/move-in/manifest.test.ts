@@ -27,6 +27,7 @@ import {
   installationShapes,
   type InstallationShape,
 } from '../../../support/move-in/installations.ts';
+import { expectExample } from '../../../support/documents/examples.ts';
 import { expectGolden } from '../../../support/golden-files.ts';
 
 function printed(found: SourceInstallation): string {
@@ -58,6 +59,12 @@ describe.each(Object.entries<InstallationShape>(installationShapes))('%s', (name
   test('has a manifest also for a user who can read no Secret and no ConfigMap', () => {
     expect(specOf({ ...shape, held: [] }).standby.endpoints.urls).not.toEqual([]);
   });
+});
+
+test('docs/move-in.md shows a real manifest, with its own names', () => {
+  const text = printed(installation(installationShapes.bitnami));
+  const renamed = text.replaceAll(/\bshop\b/g, 'prod').replaceAll(/\bstore\b/g, 'shop');
+  expectExample('docs/move-in.md', 'kubectl etcdc move-in etcd -n prod --name=shop', renamed);
 });
 
 describe('a setting', () => {

@@ -1,6 +1,5 @@
 // The screen of `kubectl etcdc status` at each step of a move, with the whole loop against fakes.
-// test/fixtures/move-in/migration-progress.txt has the screens, and docs/move-in.md one of them.
-import { readFileSync } from 'node:fs';
+// test/fixtures/move-in/migration-progress.txt has the screens, and docs/move-in.md two of them.
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { configMapKind, podKind } from '../../../../src/kube/objects.ts';
@@ -9,6 +8,7 @@ import { createStandby, statusIn, untilReason } from '../../../support/loop/stan
 import { untilSettled } from '../../../support/loop/loop-end.ts';
 import { at, TestOperator, type TestEnv } from '../../../support/loop/loop.ts';
 import { requestSwitch, readyStandbyTestEnv } from '../../../support/loop/ready-standby.ts';
+import { expectExample } from '../../../support/documents/examples.ts';
 import { expectGolden } from '../../../support/golden-files.ts';
 import { statefulSet } from '../../../support/builders/switching.ts';
 
@@ -72,10 +72,10 @@ test('each step has its screen, and the next command', async () => {
     'takenBack `kubectl etcdc switch shop -n prod',
     expect.stringMatching(/^done .* patch .*"standby":null/),
   ]);
-  const prompt = '$ kubectl etcdc status shop\n';
-  const [before = '', example = ''] = readFileSync('docs/move-in.md', 'utf8').split(prompt);
-  expectGolden(
+  expectExample(
     'docs/move-in.md',
-    `${before}${prompt}${example.replace(/^[^]*?(?=^```)/m, () => screens['canSwitch'] ?? '')}`,
+    'kubectl etcdc status shop -n prod',
+    screens['canSwitch'] ?? '',
+    screens['done'] ?? '',
   );
 });
