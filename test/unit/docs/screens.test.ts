@@ -65,9 +65,9 @@ async function screenOf(title: string): Promise<string> {
   return statusScreen(JSON.parse(renamed), { now: env.now });
 }
 
-test.each([['lost-quorum', ['two volumes of three are lost', 'two of three nodes are down']]])(
-  'docs/%s.md has the status screens of %j',
-  async (page, titles) => {
-    expectExample(`docs/${page}.md`, 'kubectl etcdc status etcd', ...(await Promise.all(titles.map(screenOf))));
-  },
-);
+test.each([
+  ['lost-quorum', ['two volumes of three are lost', 'two of three nodes are down']],
+  ['storage', ['volumes cannot grow', 'NOSPACE']],
+])('docs/%s.md has the status screens of %j', async (page, titles) => {
+  expectExample(`docs/${page}.md`, 'kubectl etcdc status etcd', ...(await Promise.all(titles.map(screenOf))));
+});
