@@ -42,6 +42,7 @@ test('each example with authentication has TLS between members', () => {
 test.each([
   ['backups', 'backup'],
   ['restore', 'restore'],
+  ['quickstart', 'cluster'],
 ])('docs/%s.md shows the sample %s.yaml, which its commands apply', (page, sample) => {
   const shown = blocksOf(`docs/${page}.md`).map(({ text }) => `${text}\n`);
   expect(shown).toContain(readFileSync(`manifests/samples/${sample}.yaml`, 'utf8'));
