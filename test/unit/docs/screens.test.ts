@@ -68,6 +68,7 @@ async function screenOf(title: string): Promise<string> {
 test.each([
   ['lost-quorum', ['two volumes of three are lost', 'two of three nodes are down']],
   ['storage', ['volumes cannot grow', 'NOSPACE']],
+  ['high-availability', ['nothing happens', 'the node of a follower is down']],
 ])('docs/%s.md has the status screens of %j', async (page, titles) => {
   expectExample(`docs/${page}.md`, 'kubectl etcdc status etcd', ...(await Promise.all(titles.map(screenOf))));
 });
