@@ -43,6 +43,7 @@ test.each([
   ['backups', 'backup'],
   ['restore', 'restore'],
   ['quickstart', 'cluster'],
+  ['maintenance', 'restart'],
 ])('docs/%s.md shows the sample %s.yaml, which its commands apply', (page, sample) => {
   const shown = blocksOf(`docs/${page}.md`).map(({ text }) => `${text}\n`);
   expect(shown).toContain(readFileSync(`manifests/samples/${sample}.yaml`, 'utf8'));

@@ -13,7 +13,11 @@ const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'etcd-backu
 const cluster: EtcdCluster = {
   metadata: { namespace: 'default', name: 'etcd' },
   spec: defaulted({ backup: { destination, history: {} } }),
-  status: { observedGeneration: 1, clusterID: 'cdf818194e3a8c32' },
+  status: {
+    observedGeneration: 1,
+    clusterID: 'cdf818194e3a8c32',
+    members: [{ name: 'etcd-2sntb', role: 'voter', healthy: true, message: '' }],
+  },
 };
 
 /** Has the cluster of the guides, and its snapshots. It completes a `generateName`, as Kubernetes does. */
@@ -32,6 +36,7 @@ test.each([
   ['backups', 'snapshot etcd'],
   ['backups', 'restore snapshot-x7k4q etcd-copy'],
   ['restore', 'restore first --in-place'],
+  ['maintenance', 'replace-member etcd etcd-2sntb'],
 ])('docs/%s.md has the answer to `%s`', async (page, line) => {
   const [name = '', ...words] = line.split(' ');
   const args = words.filter((word) => !word.startsWith('--'));
@@ -69,6 +74,14 @@ test.each([
   ['lost-quorum', ['two volumes of three are lost', 'two of three nodes are down']],
   ['storage', ['volumes cannot grow', 'NOSPACE']],
   ['high-availability', ['nothing happens', 'the node of a follower is down']],
+  [
+    'maintenance',
+    [
+      'members do not start with a changed spec',
+      'a changed spec waits for a maintenance window',
+      'three become five, a learner joins',
+    ],
+  ],
 ])('docs/%s.md has the status screens of %j', async (page, titles) => {
   expectExample(`docs/${page}.md`, 'kubectl etcdc status etcd', ...(await Promise.all(titles.map(screenOf))));
 });
