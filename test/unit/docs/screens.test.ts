@@ -82,6 +82,7 @@ test.each([
       'three become five, a learner joins',
     ],
   ],
+  ['troubleshooting', ['two of three are down']],
 ])('docs/%s.md has the status screens of %j', async (page, titles) => {
   expectExample(`docs/${page}.md`, 'kubectl etcdc status etcd', ...(await Promise.all(titles.map(screenOf))));
 });
