@@ -38,7 +38,7 @@ spec:
       s3:
         bucket: etcd-backups
         credentialsSecret: backup-keys
-    # Continuous backup: point-in-time recovery for the last 72 hours, with an RPO of about 2 s.
+    # Continuous backup: point-in-time recovery for the last 72 hours, with an RPO of about 3 s.
     history:
       interval: 2s
       keep: 72h
