@@ -81,7 +81,7 @@ describe('good input', () => {
       for (const object of parseManifests(await readFile(new URL(name, folder), 'utf8'))) {
         expect([
           name,
-          (await env.api.create(`${pathsByKind[object.kind] ?? ''}?${strictValidation}`, object)).message,
+          (await env.api.create(`${pathsByKind[object.kind] ?? ''}?dryRun=All&${strictValidation}`, object)).message,
         ]).toEqual([name, '']);
       }
     }
