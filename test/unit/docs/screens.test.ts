@@ -24,7 +24,7 @@ const cluster: EtcdCluster = {
 class WithCluster extends Kubectl {
   override read([verb, kind = '']: readonly string[], { input = '' }: { readonly input?: string } = {}) {
     // Without the permission for Leases, the plugin says nothing about the operator.
-    if (kind.startsWith('leases')) return Promise.reject(new KubectlError('Forbidden'));
+    if (kind.startsWith('leases')) return Promise.reject(new KubectlError(1));
     const found = kind.startsWith('etcdclusters') ? cluster : { spec: { clusterName: 'etcd' } };
     if (verb !== 'create') return Promise.resolve(JSON.stringify(found));
     const { metadata } = JSON.parse(input);
@@ -51,7 +51,7 @@ test.each([
 test('docs/backups.md has the screen of a recovery window', () => {
   const message =
     'A restore replayed the writes from 2026-01-30T02:00:00Z to 2026-01-31T02:01:10Z (revision 912004). At revision 903518, the data had the same hash as the cluster.';
-  const trial = { time: '2026-01-31T02:04:00Z', result: 'Succeeded', reason: 'SameHash', message };
+  const trial = { time: '2026-01-31T02:04:00Z', result: 'Succeeded', reason: 'SameHash', message } as const;
   const backup = { from: '2026-01-28T09:30:00Z', until: '2026-01-31T09:24:30Z', size: '1.2Gi', trial };
   const clock = { now: Date.parse('2026-01-31T09:25:00Z'), zone: () => 3_600_000 };
   const screen = historyScreen({ ...cluster, status: { observedGeneration: 1, backup } }, clock);
