@@ -8,6 +8,7 @@ import { etcdOperation } from '../../src/crd/schema/etcdoperation.ts';
 import { etcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
 import { etcdSnapshotSchedule } from '../../src/crd/schema/etcdsnapshotschedule.ts';
 import { etcdUser } from '../../src/crd/schema/etcduser.ts';
+import type { EtcdClusterStatus } from '../../src/crd/schema/status.ts';
 import { schemaFieldPaths, type OurPlural } from '../../src/crd/installed.ts';
 import {
   etcdClusters,
@@ -101,6 +102,19 @@ const kinds: readonly DocumentedKind[] = [
     shortName: 'etcdc',
     schema: etcdCluster,
     name: 'The name has at most 50 lower case letters, digits and dashes, and starts with a letter.',
+    internalStatus: [
+      'trial',
+      'lastSettings',
+      'downgrade',
+      'restore',
+      'check',
+      'highestRaftIndex',
+      'highestRevision',
+      'originalUID',
+      'revisionFromClock',
+      'networkPolicy',
+      'step',
+    ] satisfies (keyof EtcdClusterStatus)[],
   },
   {
     kind: etcdOperations.kind,

@@ -8,6 +8,8 @@ export interface DocumentedKind {
   readonly schema: TSchema;
   /** The rules for names of this kind, in a sentence. */
   readonly name: string;
+  /** The fields of the status in which the operator only notes its own progress. */
+  readonly internalStatus?: readonly string[];
 }
 
 /** Generates docs/api.md from the schemas of the custom resources. */
@@ -19,8 +21,11 @@ export const apiReferencePage = (kinds: readonly DocumentedKind[]): string => `#
 
 ${kinds.map(section).join('\n')}`;
 
+const internalFieldsNote =
+  'In the fields marked *Internal*, and those below them, the operator notes what it must still know after its own restart. You do not need them to run a cluster.\n\n';
+
 /** The Markdown section of one kind in the API reference, with tables of its spec and status. */
-function section({ kind, shortName, schema, name }: DocumentedKind): string {
+function section({ kind, shortName, schema, name, internalStatus = [] }: DocumentedKind): string {
   const { spec, status } = propertiesOf(schema);
   if (spec === undefined || status === undefined) throw new Error(`the schema of ${kind} has no spec or no status`);
   return `## ${kind}
@@ -33,12 +38,14 @@ ${name}
 ${table(spec)}
 ### status of ${kind}
 
-${table(status)}`;
+${internalStatus.length === 0 ? '' : internalFieldsNote}${table(status, internalStatus)}`;
 }
 
 /** A Markdown table of all fields of a schema, for the API reference. */
-function table(schema: TSchema): string {
-  const rows = flattenFields(schema, '').map(({ path, type, text }) => `| \`${path}\` | ${type} | ${text} |\n`);
+function table(schema: TSchema, internal: readonly string[] = []): string {
+  const rows = flattenFields(schema, '').map(
+    ({ path, type, text }) => `| \`${path}\` | ${type} | ${internal.includes(path) ? '*Internal.* ' : ''}${text} |\n`,
+  );
   return `| field | type | meaning |\n|---|---|---|\n${rows.join('')}`;
 }
 
