@@ -74,7 +74,7 @@ const thirdPartyCommand =
 
 /** Matches documented kubectl commands of a migration, which need an etcd that the operator does not manage. */
 const migrationCommand =
-  /^kubectl (?:apply -f (?:shop|old)\.yaml|-n prod \w+ (?:statefulset\/|service\/etcd |etcd-0 |pod .*etcd-feeder|etcdcluster\/shop (?:--for=condition=ReadyToSwitch|.*standby)))/;
+  /^kubectl (?:apply -f (?:shop|old)\.yaml|-n prod \w+ (?:statefulset\/|service\/etcd |etcd-0 |pod .*etcd-feeder|etcdcluster\/shop (?:.*ReadyToSwitch|.*standby)))/;
 
 /** Decides from its text which kind of test covers a documented command. */
 export function testedByOf({ text }: Command): TestedBy {
@@ -107,6 +107,7 @@ export const untestedCommands: Readonly<Record<string, string>> = {
   'tar ': 'the scenario `plugin-released` runs the built plugin',
   'kubectl apply -f shop.yaml': 'the scenario `move-in-bitnami` does the same',
   'kubectl -n prod get statefulset/': 'only reads',
+  'kubectl -n prod get etcdcluster/shop ': 'only reads',
   'kubectl -n prod wait etcdcluster/shop ': 'only reads',
   'kubectl -n prod delete statefulset/': 'the scenario `move-in-bitnami` runs it from the status',
   'kubectl -n prod get service/etcd ': 'only reads',
@@ -117,6 +118,9 @@ export const untestedCommands: Readonly<Record<string, string>> = {
   'kubectl -n prod exec etcd-0 -- etcdctl ': 'the same',
   'curl ': 'the scenario `plugin` asks the same page of the operator',
   'kubectl -n etcd-operator-system port-forward ': 'runs until the user ends it. The scenario `plugin` does the same',
+  'kubectl port-forward pod/': 'runs until the user ends it',
+  'eval "$(kubectl etcdc connect ': 'needs that forwarded port. The scenario `tenants` does the same without one',
+  'ctl snapshot save ': 'needs that forwarded port',
   'kubectl -n argocd ': 'needs Argo CD. test/contract/packaging/argo-cd.test.ts runs the same check',
   'kubectl get prometheuses ': 'needs the Prometheus operator',
   'kubectl apply --server-side -k manifests/monitoring': 'needs the Prometheus operator',
