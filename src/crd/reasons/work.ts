@@ -64,7 +64,7 @@ export const workReasons = {
     'RemovingEndedPod',
   ),
   RecreatingPods: work(
-    'Pods that do not run are replaced: the spec has changed since they were created, their full volume has grown, or their volume must be mounted again.',
+    'Pods that do not run are replaced: the spec has changed, their full volume has grown, or their volume must be mounted again.',
     undefined,
     'RemakingPods',
   ),
