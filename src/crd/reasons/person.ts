@@ -51,6 +51,10 @@ export const personReasons = {
     'The cluster has a member that this operator did not create.',
     'Remove the member with `etcdctl member remove`. Until then no member is added, promoted or removed.',
   ),
+  ForeignDowngrade: person(
+    'A downgrade is enabled that this operator did not start.',
+    'Run `etcdctl downgrade cancel`, or set `version` to continue with the downgrade.',
+  ),
   BootstrapInterrupted: person(
     'A first member lost its disk, or was killed at its first start, before the cluster worked.',
     'Delete the EtcdCluster and its PVCs, and create it again. No client has written to it yet.',
@@ -93,6 +97,10 @@ export const personReasons = {
   RolloutStalled: person(
     'A change of the spec or version does not work. The rollout has stopped.',
     'Fix or revert the spec. The rollout then continues.',
+  ),
+  WaitingForNode: person(
+    'A member restarts later, because its node is cordoned.',
+    'Run `kubectl uncordon` for the node that the message names, or drain the node.',
   ),
   NewMemberStuck: person(
     'A new member does not start. Members that run keep running.',

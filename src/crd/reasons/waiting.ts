@@ -59,10 +59,6 @@ export const waitingReasons = {
     'No member can join during a downgrade.',
     'Nothing: etcd ends the downgrade some seconds after the last member. To stop it earlier, set `version` back.',
   ),
-  ForeignDowngrade: waiting(
-    'A downgrade is enabled that this operator did not start.',
-    'Run `etcdctl downgrade cancel`, or set `version` to continue with the downgrade.',
-  ),
   WaitingForDeletedPods: waiting(
     'Deleted Pods are still terminating.',
     'Usually nothing. A Pod on a dead node stays until the node is back: its process could still run. If the machine is off for good, taint the node as `plan.action` says, or delete the Node.',
@@ -102,10 +98,6 @@ export const waitingReasons = {
   WaitingForVolume: waiting(
     'A volume is growing.',
     'Nothing. The message has the words of the storage driver; `kubectl describe pvc` shows its Events. After ten minutes the reason becomes `VolumesCannotChange`.',
-  ),
-  WaitingForNode: waiting(
-    'A member restarts later, because its node is cordoned.',
-    'Run `kubectl uncordon` for the node that the message names, or drain the node.',
   ),
   RollingOut: waiting('A member has restarted and is coming back.'),
   WaitingForResize: waiting(

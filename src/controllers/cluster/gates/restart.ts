@@ -9,7 +9,7 @@ import type { Observed } from '../observed/observed.ts';
 import type { EndPod } from '../steps/member.ts';
 import { deletePod, evictPod } from '../steps/pod.ts';
 import { kubectl } from './commands.ts';
-import { wait, waitUntil, type Held, type RuleVerdict } from './rule.ts';
+import { stalled, wait, waitUntil, type Held, type RuleVerdict } from './rule.ts';
 import { versionAllowedNow } from './version-gate.ts';
 import { isResizable } from '../assess/resize.ts';
 import { awaitsNewPod } from '../assess/volumes.ts';
@@ -114,7 +114,7 @@ function isRestartBlockedByCordon(o: Observed, m: ObservedMember): boolean {
 export function waitForUncordon(o: Observed, m: ObservedMember): Held | undefined {
   if (!isRestartBlockedByCordon(o, m)) return undefined;
   const node = m.pod?.node ?? '';
-  return wait('WaitingForNode', `${m.name} does not restart, because its node ${node} is cordoned.`, {
+  return stalled('WaitingForNode', `${m.name} does not restart, because its node ${node} is cordoned.`, {
     next: 'The member restarts when its node accepts Pods again, or when a drain moves the member.',
     action: `After the maintenance of the node, run \`kubectl uncordon ${node}\`.`,
   });

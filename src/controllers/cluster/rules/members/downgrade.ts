@@ -10,7 +10,7 @@ import { downgradeTo, upgradePath } from '../../assess/upgrade-path.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { etcdctl } from '../../gates/commands.ts';
 import { isPermanentlyLost, stayingLearner, stayingVoters } from '../../gates/leaving.ts';
-import { wait, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { stalled, wait, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { cancelDowngrade } from '../../gates/version-gate.ts';
 import type { Observed } from '../../observed/observed.ts';
 
@@ -58,7 +58,7 @@ const needsNewMembers = (o: Observed): boolean =>
 
 /** Reports a downgrade that another tool has enabled. */
 const reportForeignDowngrade = (o: Observed, to: string): Held =>
-  wait('ForeignDowngrade', `No member can join: another tool has enabled a downgrade to ${to}.`, {
+  stalled('ForeignDowngrade', `No member can join: another tool has enabled a downgrade to ${to}.`, {
     action: `To continue with it, set \`spec.version\` to a ${to} version. To stop it, run ${etcdctl(o, 'downgrade cancel')}.`,
     lacks: ['own downgrade'],
   });

@@ -36,7 +36,7 @@ testRuleTable(downgradeRule, {
   'another tool enabled the downgrade': {
     given: observed(allAt('3.7.3', under), wantsVersion('3.7.3')),
     expected: {
-      kind: 'wait',
+      kind: 'stalled',
       reason: 'ForeignDowngrade',
       holds: ['departures', 'learners', 'scale', 'rollout', 'faults', 'rebalance'],
     },
@@ -85,7 +85,7 @@ testRuleTable(downgradeRule, {
       wantsVersion('3.7.3'),
     ),
     expected: {
-      kind: 'wait',
+      kind: 'stalled',
       reason: 'ForeignDowngrade',
       holds: ['departures', 'learners', 'scale', 'rollout', 'faults', 'rebalance'],
     },

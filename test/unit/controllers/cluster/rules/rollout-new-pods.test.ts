@@ -39,7 +39,7 @@ testRuleTable(rolloutRule, {
   },
   'a member on a cordoned node does not restart: its new Pod finds no node': {
     given: observed(members(upToDate('c'), outdatedVoter('a'), upToDate('b')), nodeIs('a', cordoned)),
-    expected: waitVerdict('WaitingForNode'),
+    expected: { ...waitVerdict('WaitingForNode'), kind: 'stalled' },
     names: ['shop-aaaaa'],
     commands: ['kubectl uncordon node-a'],
   },
