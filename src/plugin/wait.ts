@@ -1,5 +1,6 @@
 // Waits until the operator has finished its work on an object, and prints the progress meanwhile.
 import { setTimeout as delay } from 'node:timers/promises';
+import { stallOf } from '../crd/health.ts';
 import type { Condition, EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import type { EtcdOperationStatus } from '../crd/schema/etcdoperation.ts';
 import type { ProgressStatus } from '../crd/schema/progress.ts';
@@ -89,7 +90,7 @@ export interface Task extends KubeObject {
 export async function waitForTask(call: Invocation, resource: string, task: Task): Promise<Task['status']> {
   const ended = await pollUntilEnd(call, resource, task, ({ status }) => ({
     ...status,
-    hasEnded: status?.result !== undefined || isTrue(status, 'Stalled'),
+    hasEnded: status?.result !== undefined || stallOf(status) === 'stalled',
   }));
   return ended.status;
 }
@@ -107,7 +108,7 @@ export async function waitForClusterIfAsked(call: Invocation, cluster: EtcdClust
   if (call.options['wait'] !== true) return;
   const { status } = await pollUntilEnd(call, clusterResource, cluster, ({ metadata, status }) =>
     status?.observedGeneration === metadata?.generation
-      ? { ...status?.plan, hasEnded: isTrue(status, 'Ready') || isTrue(status, 'Stalled') }
+      ? { ...status?.plan, hasEnded: isTrue(status, 'Ready') || stallOf(status) === 'stalled' }
       : { hasEnded: false },
   );
   const message = status?.plan?.message ?? '';

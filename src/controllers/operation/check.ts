@@ -46,7 +46,7 @@ function progressBeforeNote(o: ObservedOperation, cluster: EtcdCluster): Operati
   const obstacle = whyNoCheck(o, cluster);
   if (obstacle !== undefined) return obstacle;
   return hasOperationBegun(o)
-    ? progressWithClusterPlan(cluster, startingProgress.reason, startingProgress.message)
+    ? progressWithClusterPlan(cluster, 'StartingCheck', startingProgress.message)
     : startingProgress;
 }
 

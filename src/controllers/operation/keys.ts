@@ -205,7 +205,7 @@ function whyNoAgent(o: ObservedOperation, cluster: EtcdCluster, pod?: Pod): Oper
       : undefined;
   const obstacle = whyUnavailableFor(o, cluster, pod) ?? (isWriting(o) ? whyPaused(cluster) : undefined);
   return obstacle && hasPossiblyWritten(o)
-    ? inProgress(obstacle.reason, 'The operation goes on when the cluster serves, and is not paused.')
+    ? { ...obstacle, kind: 'inProgress', message: 'The operation goes on when the cluster serves, and is not paused.' }
     : obstacle;
 }
 

@@ -1,4 +1,5 @@
 // The progress type and its constructors, which all types of operations share. Pure.
+import type { PendingReason } from '../../crd/health.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperationStatus } from '../../crd/schema/etcdoperation.ts';
 import type { ProgressStatus } from '../../crd/schema/progress.ts';
@@ -28,16 +29,20 @@ export interface OperationProgress {
  * Builds the progress of a running EtcdOperation, with what its cluster does or waits for now (`status.plan`) in the
  * message.
  */
-export function progressWithClusterPlan({ status }: EtcdCluster, reason: string, progress: string): OperationProgress {
+export function progressWithClusterPlan(
+  { status }: EtcdCluster,
+  reason: PendingReason,
+  progress: string,
+): OperationProgress {
   const plan = status?.plan;
   if (plan === undefined || plan.kind === 'Settled') return inProgress(reason, progress);
   const message = [progress, plan.message, plan.next, plan.action].filter((text) => text !== undefined).join(' ');
   if (plan.kind === 'Stalled') return { kind: 'stalled', reason: plan.reason, message };
-  return { ...inProgress(plan.reason, message), measured: plan.progress };
+  return { kind: 'inProgress', reason: plan.reason, message, measured: plan.progress };
 }
 
 /** The progress of an operation that cannot begin yet. */
-export const waitingProgress = (reason: string, why: string): OperationProgress => ({
+export const waitingProgress = (reason: PendingReason, why: string): OperationProgress => ({
   kind: 'waiting',
   reason,
   message: `The operation begins as soon as it can: ${why}.`,
@@ -54,7 +59,7 @@ export const refusedProgress = (reason: string, why: string): OperationProgress 
 });
 
 /** The progress of an operation that is under way. */
-export const inProgress = (reason: string, message: string): OperationProgress => ({
+export const inProgress = (reason: PendingReason, message: string): OperationProgress => ({
   kind: 'inProgress',
   reason,
   message,

@@ -1,7 +1,8 @@
 // The status of an operation, from an observation and its plan. By kstatus an operation is Ready when it is complete.
 // Pure.
 import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
-import type { EtcdOperationStatus, OperationResult } from '../../crd/schema/etcdoperation.ts';
+import { healthConditions, pendingHealthOf, stallOf, timeReconcilingMs, type Health } from '../../crd/health.ts';
+import type { EtcdOperationStatus, OperationResult, OperationType } from '../../crd/schema/etcdoperation.ts';
 import { truncate } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -17,22 +18,16 @@ export const reportOperation = (o: ObservedOperation, plan: OperationPlan): Etcd
 /**
  * Builds the status of an unfinished or just finished EtcdOperation from its progress: times, result and conditions.
  */
-function progressStatus({ operation, cluster, now }: ObservedOperation, plan: OperationProgress): EtcdOperationStatus {
+function progressStatus(o: ObservedOperation, plan: OperationProgress): EtcdOperationStatus {
+  const { operation, cluster, now } = o;
   const result = resultByKind[plan.kind];
   const isOver = result !== undefined;
   const isWaiting = plan.kind === 'waiting';
   const { reason } = plan;
   const message = truncate(plan.message, 4096);
-  const is = (isSo: boolean, no = reason): ConditionState => ({
-    status: isSo ? 'True' : 'False',
-    reason: isSo ? reason : no,
-    message,
-  });
   const verdicts: Record<string, ConditionState> = {
-    Ready: is(result === 'Succeeded'),
-    Reconciling: is(['waiting', 'inProgress'].includes(plan.kind)),
-    Stalled: is(['stalled', 'refused', 'failed'].includes(plan.kind), 'NotStalled'),
-    Complete: is(isOver),
+    ...healthConditions(operationHealthOf(o, plan), { reason, message }),
+    Complete: { status: isOver ? 'True' : 'False', reason, message },
     ...foreignEndpointWarningIfUnrestricted(destinationOf(operation), cluster),
   };
   return withoutUndefined<EtcdOperationStatus>({
@@ -46,6 +41,20 @@ function progressStatus({ operation, cluster, now }: ObservedOperation, plan: Op
     ...plan.found,
     conditions: Object.entries(verdicts).map(([type, verdict]) => buildCondition(operation, now, type, verdict)),
   });
+}
+
+/** The types that give clients other data. An application in a later sync wave must not start before them. */
+const dataChangingTypes: readonly OperationType[] = ['RecoverQuorum', 'Restore', 'RestoreKeys', 'Switch'];
+
+function operationHealthOf(
+  { operation, cluster, now }: ObservedOperation,
+  { kind, reason }: OperationProgress,
+): Health {
+  if (kind !== 'waiting' && kind !== 'inProgress') return kind === 'succeeded' ? 'ready' : 'stalled';
+  const onPurpose = dataChangingTypes.includes(operation.spec.type) ? 'stalled' : 'deferred';
+  // An operation passes through many waits of its cluster, and only the cluster knows how long each has lasted.
+  if (reason === cluster?.status?.plan?.reason) return stallOf(cluster.status) ?? pendingHealthOf(reason, 0, onPurpose);
+  return pendingHealthOf(reason, timeReconcilingMs(operation.status, reason, now), onPurpose);
 }
 
 /** The store that a Restore operation names in `restore.location`, if any. */

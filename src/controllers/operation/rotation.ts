@@ -14,10 +14,8 @@ export function rotateCertificatesProgress(
 ): OperationProgress {
   if (cluster.spec.tls === undefined && cluster.status?.tls === undefined) {
     const name = cluster.metadata?.name ?? '';
-    return inProgress(
-      'WaitingForTLS',
-      `EtcdCluster ${name} has no certificates. Set spec.tls, or delete this operation.`,
-    );
+    const message = `EtcdCluster ${name} has no certificates. Set spec.tls, or delete this operation.`;
+    return { kind: 'stalled', reason: 'WaitingForTLS', message };
   }
   const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
   return trustingSince !== undefined && trustingSince >= asked
@@ -34,7 +32,7 @@ function openRotationProgress(cluster: EtcdCluster): OperationProgress {
   if (cluster.spec.size === 0)
     return inProgress('ClusterHibernated', 'The cluster has size 0. The rotation goes on when you set spec.size.');
   const own = noticeProgress(cluster);
-  const withPlan = progressWithClusterPlan(cluster, own.reason, own.message);
+  const withPlan = progressWithClusterPlan(cluster, 'RotatingCertificates', own.message);
   if (withPlan.kind === 'stalled' || natureOf(withPlan.reason) === 'purpose') return withPlan;
   return cluster.status?.rollout === undefined ? own : { ...withPlan, reason: own.reason };
 }
@@ -44,7 +42,7 @@ function noticeProgress({ status }: EtcdCluster): OperationProgress {
   const notice = status?.plan?.also?.find(({ reason }) => isRotationReason(reason));
   return notice === undefined
     ? inProgress('RotatingCertificates', twoRestartsMessage)
-    : inProgress(notice.reason, [notice.message, notice.action].join(' '));
+    : { kind: 'inProgress', reason: notice.reason, message: [notice.message, notice.action].join(' ') };
 }
 
 /** The progress message of a RotateCertificates, which explains its two rolling restarts. */

@@ -29,8 +29,8 @@ export type ScheduleStep =
 
 /** What a reconcile decides for an EtcdSnapshotSchedule: its state, its next run, and at most one write. */
 export interface SchedulePlan {
-  /** `failing`: the operator tries again by itself. `stalled`: a person must act. */
-  readonly state: 'ready' | 'failing' | 'stalled';
+  /** `reconciling`: the running snapshot has a problem that usually ends by itself. `stalled`: a person must act. */
+  readonly state: 'ready' | 'reconciling' | 'stalled';
   readonly reason: Reason;
   readonly message: string;
   /** When the next snapshot is due, in milliseconds since the epoch. */
@@ -180,38 +180,38 @@ function lastRun({ now, schedule: { status } }: ObservedSchedule): number | unde
   return last <= now ? last : undefined;
 }
 
-/** Whether a schedule is ready or failing, by its running and its last finished snapshot. */
-function healthOf(o: ObservedSchedule): SchedulePlan {
+/** The state of a schedule, by its destination, its running snapshot, and its last finished one. */
+const healthOf = (o: ObservedSchedule): SchedulePlan =>
+  runningProblemOf(o) ?? destinationProblemOf(o) ?? lastResultOf(o);
+
+/** The problem of the running snapshot. The operator still tries, so its next attempt follows a correction. */
+function runningProblemOf(o: ObservedSchedule): SchedulePlan | undefined {
   const problem = activeSnapshotProblem(o);
-  if (problem !== undefined) {
-    // The operator still tries, so its next attempt follows a correction.
-    const { reason, message } = problem;
-    return { state: 'failing', reason: isReason(reason) ? reason : 'SnapshotFailed', message };
-  }
-  const last = lastFinishedSnapshot(o);
-  if (last?.status?.result !== 'Failed')
-    return {
-      state: 'ready',
-      ...withStandardMessage('Scheduled'),
-      ...missingSnapshotNotice(o),
-      ...missingDestinationNotice(o),
-    };
-  const reason = hasFailedVerification(last) ? 'VerificationFailed' : 'SnapshotFailed';
-  const why = last.status.message ?? reasons[reason].meaning;
-  return { state: 'failing', reason, message: `EtcdSnapshot ${last.metadata?.name ?? ''}: ${why}` };
+  if (problem === undefined) return undefined;
+  const { reason, message, isLasting } = problem;
+  return {
+    state: isLasting ? 'stalled' : 'reconciling',
+    reason: isReason(reason) ? reason : 'SnapshotFailed',
+    message,
+  };
 }
 
-/**
- * A message if the next snapshot has no destination. Otherwise only the next run would tell, and that is often at
- * night.
- */
-const missingDestinationNotice = ({ schedule, cluster }: ObservedSchedule): Partial<SchedulePlan> =>
-  (schedule.spec.template.spec.destination ?? cluster?.spec.backup?.destination) === undefined
-    ? {
-        message:
-          'The next snapshot has no destination. Set `template.spec.destination`, or `backup.destination` in the EtcdCluster.',
-      }
-    : {};
+function lastResultOf(o: ObservedSchedule): SchedulePlan {
+  const last = lastFinishedSnapshot(o);
+  if (last?.status?.result !== 'Failed')
+    return { state: 'ready', ...withStandardMessage('Scheduled'), ...missingSnapshotNotice(o) };
+  const reason = hasFailedVerification(last) ? 'VerificationFailed' : 'SnapshotFailed';
+  const why = last.status.message ?? reasons[reason].meaning;
+  return { state: 'stalled', reason, message: `EtcdSnapshot ${last.metadata?.name ?? ''}: ${why}` };
+}
+
+/** Stalls if the next snapshot has no destination. Otherwise only the next run would tell, and that is often at night. */
+function destinationProblemOf({ schedule, cluster }: ObservedSchedule): SchedulePlan | undefined {
+  if ((schedule.spec.template.spec.destination ?? cluster?.spec.backup?.destination) !== undefined) return undefined;
+  const message =
+    'The next snapshot has no destination. Set `template.spec.destination`, or `backup.destination` in the EtcdCluster.';
+  return { state: 'stalled', reason: 'NoDestination', message };
+}
 
 /**
  * A message if this cluster has no good snapshot: earlier ones are possibly of another. The cluster's condition

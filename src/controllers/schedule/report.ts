@@ -1,5 +1,6 @@
 // The status of a schedule, from an observation and its plan. Pure.
-import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
+import { buildCondition } from '../../crd/conditions.ts';
+import { healthConditions, type HealthConditions } from '../../crd/health.ts';
 import type { EtcdSnapshotScheduleStatus } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { retryingMessage } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
@@ -52,15 +53,9 @@ function namesOfActive(o: ObservedSchedule): string[] | undefined {
 }
 
 /** The conditions Ready, Reconciling and Stalled of a schedule. */
-function conditionsOf({ state, reason, message, refusal }: SchedulePlan): Record<string, ConditionState> {
-  const refused = refusal && { reason: refusal.code, message: retryingMessage(refusal.message) };
-  const is = (isSo: boolean): ConditionState => ({ status: isSo ? 'True' : 'False', reason, message, ...refused });
-  const isStalled = state === 'stalled';
-  return {
-    Ready: is(state === 'ready' && refusal === undefined),
-    Reconciling: is(false),
-    Stalled: isStalled
-      ? is(true)
-      : { status: 'False', reason: 'NotStalled', message: 'The operator continues by itself.' },
-  };
+function conditionsOf({ state, reason, message, refusal }: SchedulePlan): HealthConditions {
+  const notStalled = 'The operator continues by itself.';
+  return refusal === undefined
+    ? healthConditions(state, { reason, message }, notStalled)
+    : healthConditions('stalled', { reason: refusal.code, message: retryingMessage(refusal.message) });
 }

@@ -1,6 +1,8 @@
 // Questions about the EtcdSnapshots of a schedule. Pure.
 import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import { stallOf } from '../../crd/health.ts';
+import { natureOf } from '../../crd/reasons.ts';
 import { isDataMissing, labels } from '../../crd/labels.ts';
 import { isMarkedForRediscovery, needsRediscovery } from '../../crd/helpers/origin.ts';
 import { expiredSnapshotNames, type RetentionCandidate } from '../../values/retention.ts';
@@ -40,19 +42,29 @@ export const activeSnapshots = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
 const conditionOf = ({ status }: EtcdSnapshot, wanted: string) =>
   status?.conditions?.find(({ type }) => type === wanted);
 
-/** Whether an attempt of the EtcdSnapshot has failed, or it is stalled until a person acts. */
-const isFailing = (snapshot: EtcdSnapshot): boolean =>
-  snapshot.status?.lastFailure !== undefined || conditionOf(snapshot, 'Stalled')?.status === 'True';
+/** Whether the EtcdSnapshot is stalled, has failed twice, or its Pod has not started within the time limit. */
+function hasLastingProblem({ status }: EtcdSnapshot): boolean {
+  const { attempt = 0, reason = '' } = status?.lastFailure ?? {};
+  return stallOf(status) !== undefined || attempt > 1 || reason === 'AgentNotStarted' || natureOf(reason) === 'person';
+}
 
-/** Why a snapshot is not complete. Undefined: nothing is wrong. */
+/**
+ * Why a snapshot is not complete. Undefined: nothing is wrong. Without a good snapshot, a wait counts before any
+ * attempt has failed: the schedule has never been shown to work.
+ */
 export function activeSnapshotProblem(
   o: ObservedSchedule,
-): { readonly reason: string; readonly message: string } | undefined {
-  const failing = activeSnapshots(o).find(isFailing);
+): { readonly reason: string; readonly message: string; readonly isLasting: boolean } | undefined {
+  const reasonOf = (snapshot: EtcdSnapshot): string => conditionOf(snapshot, 'Ready')?.reason ?? '';
+  const failing = activeSnapshots(o).find(
+    (snapshot) =>
+      snapshot.status?.lastFailure !== undefined ||
+      hasLastingProblem(snapshot) ||
+      (natureOf(reasonOf(snapshot)) === 'waiting' && newestGoodSnapshots(o).good === undefined),
+  );
   if (failing === undefined) return undefined;
-  const { metadata, status } = failing;
-  const reason = conditionOf(failing, 'Ready')?.reason ?? '';
-  return { reason, message: `EtcdSnapshot ${metadata?.name ?? ''}: ${status?.message ?? ''}` };
+  const message = `EtcdSnapshot ${failing.metadata?.name ?? ''}: ${failing.status?.message ?? ''}`;
+  return { reason: reasonOf(failing), message, isLasting: hasLastingProblem(failing) };
 }
 
 /**

@@ -2,6 +2,7 @@
 import type { SnapshotManifest } from '../../agent/protocol/task.ts';
 import { dataObjectName } from '../../agent/protocol/names.ts';
 import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
+import { healthConditions, pendingHealthOf, timeReconcilingMs } from '../../crd/health.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/schema/etcdsnapshot.ts';
 import { rediscoveryReason } from '../../crd/helpers/origin.ts';
 import { progressStatusOf } from '../../crd/helpers/progress.ts';
@@ -56,18 +57,20 @@ function statusOfPlan(o: ObservedSnapshot, { progress, data }: SnapshotPlan): Et
 
 /** The status after the data has left the store or come back. The result stays: the snapshot was complete. */
 function withDataPresenceChange(o: ObservedSnapshot, change: DataPresenceChange): EtcdSnapshotStatus {
-  const verdicts = Object.entries(conditionsOf(change, change.message, true, false));
+  const verdicts = Object.entries(conditionsOf(o, change, true, false));
   const conditions = verdicts.map(([type, verdict]) => buildCondition(o.snapshot, o.now, type, verdict));
   return { ...withObservedGeneration(o), message: change.message, conditions };
 }
 
 /** Builds the status of an EtcdSnapshot from its progress: stored data, result, message and conditions. */
-function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
+function progressStatus(o: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
+  const { snapshot, now, isSought } = o;
   const message = truncate(withLastError(snapshot, progress, now), 4096);
   const content = storedDataFields(snapshot, progress);
   const isDone = progress.kind === 'succeeded' || isSnapshotComplete(snapshot);
+  const isDeleting = isSnapshotBeingDeleted(snapshot) && progress.reason !== 'KeepingData';
   const verdicts = Object.entries({
-    ...conditionsOf(progress, message, isDone, isSnapshotBeingDeleted(snapshot) && progress.reason !== 'KeepingData'),
+    ...conditionsOf(o, { ...progress, message }, isDone, isDeleting),
     ...(isSought && !isDone && dataNotFoundCondition),
   });
   return withoutUndefined<EtcdSnapshotStatus>({
@@ -174,21 +177,18 @@ const dataNotFoundCondition: Record<string, ConditionState> = {
  * an attempt has failed.
  */
 function conditionsOf(
-  { kind, reason }: DataPresenceChange,
-  message: string,
+  { snapshot, now }: ObservedSnapshot,
+  { kind, reason, message }: DataPresenceChange,
   hasData: boolean,
   isDeleting: boolean,
 ): Record<string, ConditionState> {
-  const is = (isSo: boolean, no: string = reason): ConditionState => ({
-    status: isSo ? 'True' : 'False',
-    reason: isSo ? reason : no,
-    message,
-  });
+  const health =
+    kind === 'inProgress'
+      ? pendingHealthOf(reason, timeReconcilingMs(snapshot.status, reason, now), 'reconciling')
+      : ({ succeeded: 'ready', stalled: 'stalled', failed: 'stalled' } as const)[kind];
   return {
-    Ready: is(kind === 'succeeded'),
-    Reconciling: is(kind === 'inProgress'),
-    Stalled: is(kind === 'stalled' || kind === 'failed', 'NotStalled'),
-    Complete: { ...is(hasData), ...(isDeleting && { reason: 'DeletingSnapshot' }) },
+    ...healthConditions(health, { reason, message }),
+    Complete: { status: hasData ? 'True' : 'False', reason: isDeleting ? 'DeletingSnapshot' : reason, message },
   };
 }
 

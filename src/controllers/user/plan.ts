@@ -150,7 +150,9 @@ function planSecret(o: ObservedUser, offer: ClusterOffer, given: GrantedState): 
 function readiness(o: ObservedUser, cluster: EtcdCluster, given: GrantedState): UserCondition {
   if (given.generation !== o.user.metadata?.generation) return clusterBlockerOf(cluster) ?? preparingState;
   if (replacementsOf(o, given) < requestedReplacements(o)) return clusterBlockerOf(cluster) ?? replacingState;
-  return clusterOutageOf(cluster) ?? loginWorksState(o);
+  const outage = clusterOutageOf(cluster);
+  // Ready like the hibernated cluster itself: everything is as the specs ask.
+  return outage?.reason === 'ClusterHibernated' ? { ...outage, state: 'ready' } : (outage ?? loginWorksState(o));
 }
 
 /**

@@ -4,6 +4,7 @@ import { clusterOfUser, type AccessRefusal } from '../../crd/helpers/access.ts';
 import { maxUserBytes, maxAccounts } from '../../crd/helpers/accounts.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { PendingReason } from '../../crd/health.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../crd/labels.ts';
 import { reasons } from '../../crd/reasons.ts';
@@ -15,14 +16,18 @@ import { userSecretNameOf } from './secret.ts';
 
 /** The state, reason and message from which the conditions of an EtcdUser are made. */
 export interface UserCondition {
-  /** `stalled`: a person must act. */
-  readonly state: 'ready' | 'waiting' | 'stalled';
+  /** `deferred`: the spec of the cluster asks for the wait. `stalled`: a person must act. */
+  readonly state: 'ready' | 'waiting' | 'deferred' | 'stalled';
   readonly reason: string;
   readonly message: string;
 }
 
 /** The state of an EtcdUser that is not ready yet, and is not stalled. */
-export const waitingState = (reason: string, message: string): UserCondition => ({ state: 'waiting', reason, message });
+export const waitingState = (reason: PendingReason, message: string): UserCondition => ({
+  state: 'waiting',
+  reason,
+  message,
+});
 /** The state of an EtcdUser that needs a person to act. */
 const stalledState = (reason: string, message: string): UserCondition => ({ state: 'stalled', reason, message });
 
@@ -128,7 +133,11 @@ export const secretRefusedState = (text: string): UserCondition =>
 export function clusterOutageOf(cluster: EtcdCluster): UserCondition | undefined {
   const { spec, status } = cluster;
   if (isStandbyBeforeTakeover(cluster))
-    return waitingState('ClusterNotAvailable', 'The cluster is a standby. Logins work after its takeover.');
+    return {
+      state: 'deferred',
+      reason: 'ClusterNotAvailable',
+      message: 'The cluster is a standby. Logins work after its takeover.',
+    };
   if (spec.size === 0)
     return waitingState('ClusterHibernated', 'The cluster runs no member. Logins work when its spec.size is above 0.');
   const available = status?.conditions?.find(({ type }) => type === 'Available');

@@ -1,7 +1,8 @@
 // The status of an EtcdUser, from an observation and its plan. Ready, Reconciling and Stalled follow kstatus. Pure.
 // The status names a login only when the Secret has it: from then on, the rule of the cluster counts the time of the
 // former password.
-import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
+import { buildCondition } from '../../crd/conditions.ts';
+import { healthConditions, pendingHealthOf, timeReconcilingMs, type HealthConditions } from '../../crd/health.ts';
 import type { EtcdUserStatus } from '../../crd/schema/etcduser.ts';
 import { passwordOverlapMs } from '../../crd/helpers/grants.ts';
 import { hash } from '../../values/hash.ts';
@@ -27,7 +28,9 @@ export function reportUser(o: ObservedUser, plan: UserPlan): EtcdUserStatus | un
     ...plan.resumes,
     ...(plan.isWritten === true && secret !== undefined ? writtenSecretFields(o, secret) : {}),
     observedGeneration: user.metadata?.generation ?? 0,
-    conditions: Object.entries(conditionsOf(plan)).map(([type, verdict]) => buildCondition(user, now, type, verdict)),
+    conditions: Object.entries(conditionsOf(o, plan)).map(([type, verdict]) =>
+      buildCondition(user, now, type, verdict),
+    ),
   });
 }
 
@@ -95,14 +98,8 @@ function formerPasswordExpiry({ offer, now }: ObservedUser, isShown: boolean, kn
 }
 
 /** The conditions Ready, Reconciling and Stalled of an EtcdUser. */
-function conditionsOf({ state, reason, message }: UserPlan): Record<string, ConditionState> {
-  const is = (isSo: boolean): ConditionState => ({ status: isSo ? 'True' : 'False', reason, message });
-  return {
-    Ready: is(state === 'ready'),
-    Reconciling: is(state === 'waiting'),
-    Stalled:
-      state === 'stalled'
-        ? is(true)
-        : { status: 'False', reason: 'NotStalled', message: 'The operator continues by itself.' },
-  };
+function conditionsOf({ user, now }: ObservedUser, { state, reason, message }: UserPlan): HealthConditions {
+  const waitedMs = timeReconcilingMs(user.status, reason, now);
+  const health = state === 'waiting' ? pendingHealthOf(reason, waitedMs, 'deferred') : state;
+  return healthConditions(health, { reason, message }, 'The operator continues by itself.');
 }

@@ -1,4 +1,5 @@
 // The credentials of an application: writes them to files for a client outside of Kubernetes, or replaces them.
+import { stallOf } from '../../crd/health.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import type { Secret } from '../../kube/objects.ts';
@@ -13,7 +14,7 @@ import {
 } from '../connect/connection-info.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
 import { updatePrivateFiles } from '../private-files.ts';
-import { isTrue, pollUntilEnd, waitOption } from '../wait.ts';
+import { pollUntilEnd, waitOption } from '../wait.ts';
 
 /** `kubectl etcdc credentials`: writes the certificates or password of an etcd user to files. */
 export const credentialsCommand: Command = {
@@ -49,7 +50,7 @@ async function connectionInfoOf(call: Invocation, word: string): Promise<Connect
 async function getWorkingUser({ kubectl }: Invocation, word: string): Promise<EtcdUser> {
   const name = nameArgument(word.replace(/^etcduser\//, ''));
   const user = await kubectl.json<EtcdUser>(['get', userResource, name]);
-  if (user.status?.binding !== undefined && !isTrue(user.status, 'Stalled')) return user;
+  if (user.status?.binding !== undefined && stallOf(user.status) !== 'stalled') return user;
   throw new CliError(`EtcdUser ${name} gets no credentials now. ${userNotReadyMessage(user) ?? ''}`);
 }
 
@@ -112,7 +113,7 @@ async function waitForNewLogin(call: Invocation, asked: EtcdUser): Promise<void>
   const isReplaced = ({ status }: EtcdUser): boolean =>
     (status?.secret?.replacements ?? 0) > (asked.status?.replacements ?? 0);
   const user = await pollUntilEnd(call, userResource, asked, (current) => ({
-    hasEnded: isReplaced(current) || isTrue(current.status, 'Stalled'),
+    hasEnded: isReplaced(current) || stallOf(current.status) === 'stalled',
     message: userNotReadyMessage(current),
   }));
   if (!isReplaced(user)) throw new CliError(userNotReadyMessage(user) ?? '');

@@ -79,11 +79,13 @@ const readyConditionOf = ({ status }: EtcdUser) => status?.conditions?.find(({ t
 export const delegatedKeysOf = (user: EtcdUser): string | undefined =>
   user.spec.permissions === undefined ? (readyConditionOf(user)?.message ?? '') : undefined;
 
-/** Why the EtcdUser is not ready. Undefined if it is. */
+/** Why the login of the EtcdUser does not work now. Undefined if it does. */
 export function userNotReadyMessage(user: EtcdUser): string | undefined {
   const ready = readyConditionOf(user);
   if (ready === undefined) return 'The operator has not seen it yet.';
-  return ready.status === 'True' ? undefined : `${ready.reason}: ${ready.message}`;
+  return ready.status === 'True' && ready.reason !== 'ClusterHibernated'
+    ? undefined
+    : `${ready.reason}: ${ready.message}`;
 }
 
 /** How to connect to a cluster. `asked`: the name of a user of `auth`. */

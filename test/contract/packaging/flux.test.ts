@@ -4,26 +4,15 @@
  * @level core
  * @builds kstatus
  */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { beforeAll, expect, test } from '@jest/globals';
-import { ensureBinaries, type ProgramLocator } from '../../../tools/build/binaries.ts';
 import { sceneOf } from '../../support/describe/play.ts';
+import { fluxHealthCheck, type HealthCheck } from '../../support/gitops/health.ts';
 
-let programs: ProgramLocator;
+let resultsOf: HealthCheck;
 
 beforeAll(async () => {
-  programs = await ensureBinaries(['kstatus'], (line) => console.log(line));
+  resultsOf = await fluxHealthCheck();
 }, 600_000);
-
-/** Current: Flux continues. InProgress: it waits. Failed: it reports a failure. */
-async function resultsOf(objects: readonly object[]): Promise<readonly string[]> {
-  const kind = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster' };
-  const items = objects.map((object) => ({ ...kind, ...object }));
-  const running = promisify(execFile)(programs('kstatus', 'kstatus'));
-  running.child.stdin?.end(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-  return (await running).stdout.trim().split('\n');
-}
 
 const resultOf = async (object: object): Promise<string | undefined> => (await resultsOf([object]))[0];
 

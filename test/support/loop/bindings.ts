@@ -145,14 +145,16 @@ export class UserControllerHarness extends ControllerHarness {
     await this.settle();
   }
 
-  /** Reconciles until one reconcile writes nothing. Resolves to the reason of Ready, and the condition that is True. */
+  /** Reconciles until one reconcile writes nothing. Resolves to the reason of Ready, and the condition that is True, or Deferred. */
   async settle(): Promise<string> {
     for (let [n, before] = [0, -1]; before !== this.writes.length && n < 8; n += 1) {
       before = this.writes.length;
       await this.reconcileKey(`${this.at.namespace}/${this.at.name}`);
     }
-    const { reason, type } = { ...(await this.user()).status?.conditions?.find(({ status }) => status === 'True') };
-    return `${String(type)} ${String(reason)}`;
+    const { conditions = [] } = (await this.user()).status ?? {};
+    const { type = 'Deferred', reason = conditions[0]?.reason } =
+      conditions.find(({ status }) => status === 'True') ?? {};
+    return `${type} ${String(reason)}`;
   }
 
   user(): Promise<EtcdUser> {

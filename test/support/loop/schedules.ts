@@ -29,6 +29,11 @@ export const scheduleSpec = (changes: Partial<EtcdSnapshotScheduleSpec> = {}): E
   ...changes,
 });
 
+/** A cluster whose snapshots go to a bucket. */
+export const clusterWithStore = (size = 3) => ({
+  spec: exampleSpec({ size, backup: { destination: { type: 'S3', s3: { bucket: 'saved', pathStyle: false } } } }),
+});
+
 /** The status of an EtcdSnapshot that has succeeded. */
 export const succeededStatus: EtcdSnapshotStatus = {
   observedGeneration: 1,
@@ -51,7 +56,7 @@ export class ScheduleTestEnv {
 
   async create(changes: Partial<EtcdSnapshotScheduleSpec> = {}): Promise<void> {
     const cluster = { namespace: at.namespace, name: 'shop' };
-    await this.others.create(etcdClusters, { metadata: cluster, spec: exampleSpec() });
+    await this.others.create(etcdClusters, { metadata: cluster, ...clusterWithStore() });
     const born = { metadata: {}, status: { observedGeneration: 1, clusterID } };
     await this.others.patch(etcdClusters, cluster, born, 'status');
     await this.others.create(etcdSnapshotSchedules, { metadata: { ...at }, spec: scheduleSpec(changes) });

@@ -51,7 +51,7 @@ describe.each(releases)('of %s', (release) => {
 
 // They have no table. This notices a new name. The tests of each controller say when it reports which.
 test.each(conditions)('the sources of the $controller controller have its conditions', (released) => {
-  const files = globSync(`src/controllers/${released.controller}/**/*.ts`);
+  const files = globSync([`src/controllers/${released.controller}/**/*.ts`, 'src/crd/health.ts']);
   const sources = files.map((file) => readFileSync(file, 'utf8')).join('');
   const words = [...released.types.map((type) => ` ${type}: `), ...released.reasons.map((reason) => `'${reason}'`)];
   expect(words.filter((word) => !sources.includes(word))).toEqual([]);

@@ -2,7 +2,8 @@
 // CD use. Pure.
 import { buildCondition, type ConditionState } from '../../../crd/conditions.ts';
 import type { Condition, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
-import { natureOf, reasons } from '../../../crd/reasons.ts';
+import { healthConditions, type HealthConditions } from '../../../crd/health.ts';
+import { reasons } from '../../../crd/reasons.ts';
 import { agentResourceWarnings } from '../../../crd/validate.ts';
 import { timeZoneWarnings } from '../../../crd/helpers/windows.ts';
 import { extraFeatureGatesOf } from '../../../etcd/arguments.ts';
@@ -17,7 +18,6 @@ import { healthyVoters, isHealthy, presumedVoters, voterCount } from '../assess/
 import { isBehindSpec, isOutdated, membersToUpdate } from '../assess/outdated.ts';
 import { hasOldGoLimit, resizeImpossibleReason } from '../assess/resize.ts';
 import { formatRestartReason } from '../assess/restart.ts';
-import { areAllReplicating, isStandbyCluster } from '../assess/standby/standby.ts';
 import { formatUpgradePath, upgradePath } from '../assess/upgrade-path.ts';
 import { volumeShortfall } from '../assess/volumes.ts';
 import { isClusterBeingDeleted, isHibernated, specProblems } from '../assess/wanted.ts';
@@ -29,6 +29,7 @@ import type { ScheduleFacts } from '../observed/snapshots.ts';
 import type { Plan } from '../plan.ts';
 import { isOperatorCutOff, quorumRule } from '../rules/quorum/quorum.ts';
 import { combineBackupConditions } from './backup.ts';
+import { clusterHealthOf, hasWantedMembers } from './health.ts';
 import {
   refusalCauseOf,
   isRefusedForLong,
@@ -61,24 +62,17 @@ export function clusterConditions(o: Observed, plan: Plan, failure?: ReportedFai
  * Ready, Reconciling and Stalled, with the reason of `status.plan` and its short sentence from the table of reasons.
  * `Stalled` has the cause: Flux shows no plan.
  */
-function kstatusConditions(o: Observed, plan: Plan): KstatusConditions {
-  const { kind, reason } = plan;
-  const text = kstatusMessage(o, plan);
-  const is = (isSo: boolean, otherwise: string): ConditionState => ({
-    status: isSo ? 'True' : 'False',
-    reason,
-    message: isSo ? text : otherwise,
-  });
-  const isOnPurpose = kind === 'wait' && natureOf(reason) === 'purpose';
-  const isReady = kind === 'settled' || (isOnPurpose && hasWantedMembers(o));
-  const isMoving = kind === 'act' || (kind === 'wait' && !isOnPurpose);
+function kstatusConditions(o: Observed, plan: Plan): HealthConditions {
+  const { reason } = plan;
+  const health = clusterHealthOf(o, plan);
+  const summary = { reason, message: kstatusMessage(o, plan) };
   return {
-    Ready: is(isReady, text),
-    Reconciling: is(isMoving, 'No change is in progress.'),
-    Stalled:
-      kind === 'stalled'
-        ? { status: 'True', reason, message: stalledMessage(o, plan) }
-        : { status: 'False', reason: 'NotStalled', message: notStalledMessage(o, plan) },
+    Ready: healthConditions(health, summary).Ready,
+    Reconciling:
+      health === 'reconciling'
+        ? { status: 'True', ...summary }
+        : { status: 'False', reason, message: 'No change is in progress.' },
+    Stalled: healthConditions(health, { reason, message: stalledMessage(o, plan) }, notStalledMessage(o, plan)).Stalled,
   };
 }
 
@@ -99,14 +93,11 @@ const stalledMessage = (o: Observed, { reason, message }: Pick<Plan, 'reason' | 
     maxSchemaMessageLength,
   );
 
-/** The three conditions that kstatus reads: Ready, Reconciling and Stalled. */
-type KstatusConditions = Record<'Ready' | 'Reconciling' | 'Stalled', ConditionState>;
-
 /**
  * Ready, Reconciling and Stalled after Kubernetes has refused a step for a minute. The operator retries, but only a
  * person can change the answer.
  */
-const refusedStepConditions = ({ reason }: Plan, failure: ReportedFailure | undefined): KstatusConditions => ({
+const refusedStepConditions = ({ reason }: Plan, failure: ReportedFailure | undefined): HealthConditions => ({
   Ready: { status: 'False', reason, message: reasons[reason].meaning },
   Reconciling: { status: 'False', reason, message: 'No change is in progress.' },
   Stalled: {
@@ -125,16 +116,6 @@ function notStalledMessage(o: Observed, { kind, held }: Plan): string {
   return warningsOf(o).length === 0
     ? 'You have nothing to do.'
     : 'The cluster works, but `status.plan.also` has a warning.';
-}
-
-/**
- * Whether the members are as the spec asks: all healthy voters, all following as a standby, or none running at size 0.
- */
-function hasWantedMembers(o: Observed): boolean {
-  if (isHibernated(o)) return o.members.every((m) => m.pod === undefined);
-  if (isStandbyCluster(o)) return areAllReplicating(o);
-  const { size } = o.cluster.spec;
-  return o.membership.known && voterCount(o) === size && healthyVoters(o).length === size;
 }
 
 /** A condition with the reason Hibernated, for a cluster of size 0. */

@@ -128,7 +128,7 @@ test.each<[string, () => Promise<Asked>, object, string]>([
   ['a text that is no time', () => restoring({ time: '2020-01-01T10:15:00-5Z' }), {}, 'Refused MomentNotCovered'],
   ['a cluster without a history', restoring, { backup: { history: null } }, 'Refused NoHistory'],
   ['a copy that follows', restoring, { standby: { source: 'Endpoints' } }, 'Refused Standby'],
-  ['a hibernated cluster', restoring, { size: 0 }, 'Open ClusterHibernated'],
+  ['a hibernated cluster', restoring, { size: 0 }, 'Stalled ClusterHibernated'],
 ])('no agent starts for %s', async (_, create, spec, says) => {
   const asked = await create();
   await asked.env.edit(spec);
@@ -136,7 +136,7 @@ test.each<[string, () => Promise<Asked>, object, string]>([
 });
 
 test.each([
-  ['a pause', { phase: 'Paused' }, 'Open ClusterPaused'],
+  ['a pause', { phase: 'Paused' }, 'Stalled ClusterPaused'],
   ['another cluster ID', { clusterID: 'beef' }, 'Refused OtherCluster'],
 ] as const)(
   '%s stops an agent that writes, and the status does not say that nothing has changed',

@@ -205,7 +205,7 @@ describe('a restart', () => {
     expect(status?.plan).toMatchObject({ reason: 'WaitingForWindow', untilTime: '2026-01-01T02:00:00Z' });
     expect(status?.conditions?.find(({ type }) => type === 'Ready')?.status).toBe('True');
     const operation = await operationOf(env, 'now');
-    expect(conditionsOf(operation)).toBe('Ready=False Reconciling=True Stalled=False Complete=False');
+    expect(conditionsOf(operation)).toBe('Ready=False Reconciling=False Stalled=False Complete=False');
     expect([operation?.status?.message, operations.nextMs, await renewed(env, before)]).toEqual([
       expect.stringMatching(/0 of 3.*02:00:00Z/),
       5_000,

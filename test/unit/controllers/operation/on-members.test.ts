@@ -69,7 +69,7 @@ describe('an operation on members that run', () => {
     const o = { now, pods: {}, operation: { spec: restartSpec(defragment) }, cluster: clusterWith({ size: 0 }) };
     const { conditions = [], ...status } = reportOperation(o, planOperation(o));
     expect(Object.keys(status)).toEqual(['observedGeneration', 'message']);
-    expect(conditions.filter((each) => each.status === 'True').map(({ type }) => type)).toEqual(['Reconciling']);
+    expect(conditions.filter((each) => each.status === 'True')).toEqual([]);
   });
 
   test.each<[string, Partial<EtcdOperationSpec>, Given, string]>([

@@ -6,8 +6,7 @@ import { snapshotsToDelete } from '../../../../src/controllers/schedule/snapshot
 import type { EtcdSnapshotStatus } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import type { Condition } from '../../../../src/crd/schema/status.ts';
 import { plainTool } from '../../../support/builders/backup-tools.ts';
-import { at, scheduleSpec } from '../../../support/loop/schedules.ts';
-import { exampleSpec } from '../cluster/desired/example.ts';
+import { at, clusterWithStore, scheduleSpec } from '../../../support/loop/schedules.ts';
 
 const creationTimestamp = '2026-01-05T12:00:00Z';
 const schedule = {
@@ -31,7 +30,7 @@ test.each<[string, EtcdSnapshotStatus]>([
 ])('a snapshot %s keeps its spec, and the schedule goes on with its next run', (_, status) => {
   const snapshots = [{ ...old, spec: { ...old.spec, timeout: '2h' }, status }];
   const planAt = (time: string) =>
-    planSchedule({ now: Date.parse(time), schedule, cluster: { spec: exampleSpec() }, snapshots, others: [] });
+    planSchedule({ now: Date.parse(time), schedule, cluster: clusterWithStore(), snapshots, others: [] });
   const { state, step } = planAt(creationTimestamp);
   expect([state, step]).toEqual(['ready', undefined]);
   expect(planAt('2026-01-06T02:00:00Z').step).toMatchObject({ kind: 'create' });

@@ -24,10 +24,8 @@ async function begun(changes: Parameters<ScheduleTestEnv['create']>[0] = {}) {
   return { env, schedules: new ScheduleControllerHarness(env) };
 }
 
-function addDestination({ others }: ScheduleTestEnv): Promise<unknown> {
-  const backup = { destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'saved' } } } as const;
-  return others.patch(etcdClusters, { ...at, name: 'shop' }, { metadata: {}, spec: { backup } });
-}
+const setDestination = ({ others }: ScheduleTestEnv, destination: object | null): Promise<unknown> =>
+  others.patch(etcdClusters, { ...at, name: 'shop' }, { metadata: {}, spec: Object({ backup: { destination } }) });
 
 const readyOf = async (env: ScheduleTestEnv): Promise<string> => {
   const ready = (await env.schedule()).status?.conditions?.find(({ type }) => type === 'Ready');
@@ -92,13 +90,12 @@ test('a schedule that is applied again within a minute gets an immediate snapsho
 
 test('before the first run, the status says that no destination exists, until the cluster has one', async () => {
   const { env, schedules } = await begun();
-  const message = async () => {
-    await schedules.pass();
-    return (await env.schedule()).status?.conditions?.find(({ type }) => type === 'Ready')?.message;
-  };
-  expect(await message()).toContain('template.spec.destination');
-  await addDestination(env);
-  expect(await message()).not.toContain('destination');
+  await setDestination(env, null);
+  await schedules.pass();
+  expect(await readyOf(env)).toBe('False NoDestination');
+  await setDestination(env, { type: 'GCS', gcs: { bucket: 'saved' } });
+  await schedules.pass();
+  expect(await readyOf(env)).toBe('True Scheduled');
 });
 
 test('a failed snapshot does not block the next one, and the status has its words', async () => {
@@ -197,7 +194,6 @@ describe('an operator that stops', () => {
 
 test('snapshots of a deleted cluster with the same name are not snapshots of this one', async () => {
   const { env, schedules } = await begun();
-  await addDestination(env);
   await env.advanceUntil(schedules, '2026-01-02T03:00:00Z', { ...succeededStatus, clusterID: 'earlier' });
   const { lastSnapshot, conditions } = (await env.schedule()).status ?? {};
   expect(lastSnapshot).toBeUndefined();

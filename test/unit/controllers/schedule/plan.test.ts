@@ -10,8 +10,14 @@ import { messages } from '../../../../src/crd/schema/messages.ts';
 import type { ObservedSchedule } from '../../../../src/controllers/schedule/observed.ts';
 import { planSchedule } from '../../../../src/controllers/schedule/plan.ts';
 import { buildScheduledSnapshot } from '../../../../src/controllers/schedule/snapshot-of.ts';
-import { at, clusterID, succeededStatus, failedStatus, scheduleSpec } from '../../../support/loop/schedules.ts';
-import { exampleSpec } from '../cluster/desired/example.ts';
+import {
+  at,
+  clusterID,
+  clusterWithStore,
+  succeededStatus,
+  failedStatus,
+  scheduleSpec,
+} from '../../../support/loop/schedules.ts';
 
 interface Case {
   readonly spec?: Partial<EtcdSnapshotScheduleSpec>;
@@ -40,7 +46,7 @@ const look = (
   ...(deletingSince === undefined ? {} : { deletingSince: Date.parse(`2026-01-${deletingSince}Z`) }),
   ...(lacksCluster === true
     ? {}
-    : { cluster: { spec: exampleSpec({ size }), status: { observedGeneration: 1, clusterID, ...startOf(began) } } }),
+    : { cluster: { ...clusterWithStore(size), status: { observedGeneration: 1, clusterID, ...startOf(began) } } }),
 });
 
 const startOf = (day?: string) =>
@@ -207,4 +213,29 @@ test('a snapshot has the template, no owner, and a name that says when it was du
     annotations: { note: 'b' },
   });
   expect(spec).toEqual({ ...template.spec, clusterName: 'shop' });
+});
+
+describe('the problem of a running snapshot', () => {
+  const running = (reason: string, attempt?: number): EtcdSnapshot => {
+    const time = '2026-01-03T02:00:00Z';
+    return taken('03', {
+      observedGeneration: 1,
+      conditions: [{ type: 'Ready', status: 'False', reason, message: '', lastTransitionTime: time }],
+      ...(attempt === undefined ? {} : { lastFailure: { attempt, reason, message: '', time } }),
+    });
+  };
+  const good = taken('02', succeededStatus);
+
+  test.each<[string, readonly EtcdSnapshot[], string]>([
+    ['shows at once for the first one', [running('AgentNotStarted')], 'reconciling AgentNotStarted'],
+    ['is no news while a later Pod waits for a node', [good, running('AgentNotStarted')], 'ready Scheduled'],
+    ['stalls if the Pod never starts', [good, running('AgentNotStarted', 1)], 'stalled AgentNotStarted'],
+    ['can end by itself after one attempt', [good, running('StoreUnreachable', 1)], 'reconciling StoreUnreachable'],
+    ['stalls after two attempts', [good, running('StoreUnreachable', 2)], 'stalled StoreUnreachable'],
+    ['stalls at once if it needs a person', [good, running('StoreRefused', 1)], 'stalled StoreRefused'],
+    ['stalls after the snapshot has failed', [good, taken('03', failedStatus)], 'stalled SnapshotFailed'],
+  ])('%s', (_, snapshots, expected) => {
+    const { state, reason } = planSchedule(look('03T02:01:00', { ...last('03'), snapshots }));
+    expect(`${state} ${reason}`).toBe(expected);
+  });
 });

@@ -143,8 +143,8 @@ describe('no Secret exists before etcd checks the user', () => {
     ],
     ['TLS rolls out', 'Reconciling WaitingForTLS', () => b.clusterStatus({ ...off, tls: { clientMode: 'Changing' } })],
     ['no quorum', 'Reconciling ClusterNotAvailable', () => b.clusterStatus(availableStatus('False', 'QuorumLost'))],
-    ['paused', 'Reconciling ClusterPaused', () => editSpec(b.env, { paused: true })],
-    ['hibernated', 'Reconciling ClusterHibernated', () => editSpec(b.env, { size: 0 })],
+    ['paused', 'Deferred ClusterPaused', () => editSpec(b.env, { paused: true })],
+    ['hibernated', 'Deferred ClusterHibernated', () => editSpec(b.env, { size: 0 })],
   ])('%s: %s', async (_, says, cause) => {
     await cause();
     expect([await b.settle(), await b.secretValues()]).toEqual([says, undefined]);
@@ -164,6 +164,12 @@ test('Ready is about this generation, and about a cluster that serves', async ()
   expect(await b.settle()).toBe('Reconciling ClusterNotAvailable');
   await b.clusterStatus(availableStatus('False', 'NoSpace'));
   expect(await b.settle()).toBe('Ready LoginWorks');
+});
+
+test('a user whose Secret is up to date stays Ready while its cluster is hibernated', async () => {
+  await b.ready();
+  await editSpec(b.env, { size: 0 });
+  expect(await b.settle()).toBe('Ready ClusterHibernated');
 });
 
 describe('a stranger sees the same, whether the cluster exists or not', () => {

@@ -247,7 +247,7 @@ describe('with a password', () => {
   test('while the cluster is paused, a deleted Secret comes back with the password that works', async () => {
     await editSpec(b.env, { paused: true });
     remove();
-    expect(await b.settle()).toBe('Reconciling ClusterPaused');
+    expect(await b.settle()).toBe('Deferred ClusterPaused');
     expect(await b.secretValues()).toHaveProperty('password', await password(0));
     expect((await b.status()).replacements).toBe(1);
   });

@@ -71,7 +71,7 @@ test('a user of a paused cluster stays Ready, and its replacement follows after 
   await editSpec(b.env, { paused: true });
   expect(await settle()).toBe('Ready LoginWorks');
   b.env.others.remove(secretKind, tenantSecret);
-  expect([await settle(), await works(await b.secretValues())]).toEqual(['Reconciling ClusterPaused', true]);
+  expect([await settle(), await works(await b.secretValues())]).toEqual(['Deferred ClusterPaused', true]);
   await editSpec(b.env, { paused: false });
   expect(await settle()).toBe('Ready LoginWorks');
   expect((await b.status()).secret?.replacements).toBe(1);

@@ -50,7 +50,7 @@ describe('the headline', () => {
     ['acting', observed(), acting, 'False True False'],
     ['waiting', observed(), waiting, 'False True False'],
     ['paused with healthy members', observed(), paused, 'True False False'],
-    ['paused with a member down', incomplete, paused, 'False False False'],
+    ['paused with a member down', incomplete, paused, 'False False True'],
     ['stalled', observed(), stuck, 'False False True'],
   ])('%s', (_, o, decided, expected) => {
     const statuses = ['Ready', 'Reconciling', 'Stalled'].map((type) => condition(o, decided, type));

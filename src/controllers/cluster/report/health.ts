@@ -1,0 +1,37 @@
+// Whether a cluster is Ready, Reconciling or Stalled. Pure.
+import { healthOfWait, pendingHealthOf, type Health } from '../../../crd/health.ts';
+import { parseTimeMs } from '../../../values/time.ts';
+import { healthyVoters, voterCount } from '../assess/members.ts';
+import { areAllReplicating, isStandbyCluster } from '../assess/standby/standby.ts';
+import { isHibernated } from '../assess/wanted.ts';
+import type { Observed } from '../observed/observed.ts';
+import type { Plan } from '../plan.ts';
+
+export function clusterHealthOf(o: Observed, plan: Plan): Health {
+  if (plan.kind !== 'wait') return ({ settled: 'ready', act: 'reconciling', stalled: 'stalled' } as const)[plan.kind];
+  // A wait can be the result of other work, such as a learner that copies the data.
+  const isWorking = plan.held.some(({ reason }) => pendingHealthOf(reason, Infinity, 'ready') === 'reconciling');
+  const waitedMs = isWorking ? 0 : timeWithoutProgressMs(o, plan);
+  // A pause also stops repairs. Beside other states that the spec asks for, missing members come back.
+  const unmet = plan.reason === 'Paused' ? 'stalled' : healthOfWait(waitedMs);
+  return pendingHealthOf(plan.reason, waitedMs, hasWantedMembers(o) ? 'ready' : unmet);
+}
+
+/** For how long the cluster has not been Ready, with the same wait and without measured progress. */
+function timeWithoutProgressMs({ cluster: { status }, now }: Observed, { reason }: Plan): number {
+  const { plan: before, conditions = [] } = status ?? {};
+  const ready = conditions.find(({ type }) => type === 'Ready');
+  if (before?.kind !== 'Wait' || before.reason !== reason || ready?.status !== 'False') return 0;
+  const times = [before.sinceTime, ready.lastTransitionTime, before.progress?.updateTime ?? before.sinceTime];
+  return now - Math.max(...times.map(parseTimeMs));
+}
+
+/**
+ * Whether the members are as the spec asks: all healthy voters, all following as a standby, or none running at size 0.
+ */
+export function hasWantedMembers(o: Observed): boolean {
+  if (isHibernated(o)) return o.members.every((m) => m.pod === undefined);
+  if (isStandbyCluster(o)) return areAllReplicating(o);
+  const { size } = o.cluster.spec;
+  return o.membership.known && voterCount(o) === size && healthyVoters(o).length === size;
+}
