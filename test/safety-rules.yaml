@@ -1134,3 +1134,5 @@ test/unit/controllers/cluster/rules/dead-node.test.ts:
   - the out-of-service taint is not advised for data in memory, or without a sign of a dead node
 test/unit/controllers/cluster/rules/scale-placement.test.ts:
   - no member joins on the node of a voter that cannot leave
+test/unit/controllers/schedule/claims.test.ts:
+  - a snapshot whose PVC is gone does not count as a backup, and is not deleted

@@ -441,6 +441,10 @@ spec:
                   required:
                     - destination
                     - manifest
+                claimUID:
+                  type: string
+                  maxLength: 64
+                  description: UID of the PVC that has the snapshot. Absent for object storage, and before operator 0.3.0.
                 size:
                   type: string
                   maxLength: 32

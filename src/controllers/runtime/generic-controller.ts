@@ -197,9 +197,9 @@ async function writeReport<K extends Subject, O extends Record<K, WithConditions
   return { ...o, [subject]: written };
 }
 
-/** The status without the fields that the CRDs of earlier releases lack: `progress` and `earlierClusterID`. */
+/** The status without the fields that the CRDs of earlier releases lack: `progress`, `earlierClusterID`, `claimUID`. */
 function withoutNewerFields<S>(status: S): S {
-  const { progress: _, earlierClusterID: __, ...older } = Object(status);
+  const { progress: _, earlierClusterID: __, claimUID: ___, ...older } = Object(status);
   return older;
 }
 

@@ -8,6 +8,7 @@ import type { Kube } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { mergePatch } from '../../values/merge-patch.ts';
+import { splitKey } from '../../values/object-key.ts';
 import { watchScopesOf, startLoop, type Controller, type ControllerLoop } from '../runtime/loop.ts';
 import {
   isObjectOfKind,
@@ -17,7 +18,7 @@ import {
 } from '../runtime/generic-controller.ts';
 import type { ControllerOptions } from '../runtime/options.ts';
 import type { GuardedWriter } from '../runtime/status.ts';
-import { observeSchedule } from './observe.ts';
+import { areClaimsUnchanged, observeSchedule } from './observe.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { planSchedule, type SchedulePlan, type ScheduleStep } from './plan.ts';
 import { reportSchedule } from './report.ts';
@@ -60,8 +61,9 @@ export function startScheduleController(options: ControllerOptions): Controller 
     onLeft: (key) => rests.wake(key),
     onGap: () => rests.wakeAll(),
     async pass(key) {
-      const leftMs = loop.isWatching() ? rests.remainingMs(key, Date.now()) : undefined;
-      if (leftMs !== undefined) return loop.later(key, Math.min(maxRequeueMs, leftMs));
+      const idle = loop.isWatching() ? rests.periodAt(key, Date.now()) : undefined;
+      if (idle !== undefined && (await areClaimsUnchanged(options.kube, splitKey(key).namespace, idle.claims)))
+        return loop.later(key, Math.min(maxRequeueMs, idle.until - Date.now()));
       rests.beginReconcile(key, loop.isWatching());
       return runReconcile({ ...scheduleController, nextPassMs }, ports, key);
     },

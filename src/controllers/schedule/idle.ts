@@ -1,5 +1,5 @@
-// Tracks which schedules are idle. Until its next run, such a schedule needs no request: watches report a change of its
-// cluster or of a snapshot.
+// Tracks which schedules are idle. Until its next run, such a schedule needs no request except for its PVCs: watches
+// report a change of its cluster or of a snapshot.
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
@@ -7,13 +7,15 @@ import { labels } from '../../crd/labels.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { joinKey } from '../../values/object-key.ts';
 import { objectKeyOf } from '../runtime/loop.ts';
-import type { ObservedSchedule } from './observed.ts';
+import type { ObservedClaims, ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
 
 /** The period in which an EtcdSnapshotSchedule needs no reconcile, in milliseconds since the epoch. */
 interface IdlePeriod {
   readonly from: number;
   readonly until: number;
+  /** No watch reports these PVCs, because they lack our labels. */
+  readonly claims: ObservedClaims;
 }
 
 /** Which schedules can skip reconciles, and which ones a watch event wakes. All keys are `namespace/name`. */
@@ -25,10 +27,10 @@ export class IdleSchedules {
   /** By cluster: all that a schedule depends on. */
   readonly #fields = new Map<string, string>();
 
-  /** How much longer the schedule is idle. Undefined: a reconcile is due. */
-  remainingMs(key: string, now: number): number | undefined {
+  /** The period in which the schedule is idle. Undefined: a reconcile is due. */
+  periodAt(key: string, now: number): IdlePeriod | undefined {
     const rest = this.#idle.get(key);
-    return typeof rest === 'object' && rest.from <= now && now < rest.until ? rest.until - now : undefined;
+    return typeof rest === 'object' && rest.from <= now && now < rest.until ? rest : undefined;
   }
 
   /** Call this before the reads of a reconcile. Without watches, no idle period follows. */
@@ -41,10 +43,11 @@ export class IdleSchedules {
    * Makes the schedule idle until its next run, if it has nothing to do. With something to delete, it waits for a
    * restore or for another deletion.
    */
-  endReconcile({ now, schedule, restoring }: ObservedSchedule, { step, refusal, next = Infinity }: SchedulePlan): void {
+  endReconcile(o: ObservedSchedule, { step, refusal, next = Infinity }: SchedulePlan): void {
+    const { now, schedule, restoring, claims = new Map() } = o;
     const key = objectKeyOf(schedule);
     const isIdle = step === undefined && refusal === undefined && restoring === undefined;
-    if (isIdle && this.#idle.get(key) === 'running') this.#idle.set(key, { from: now, until: next });
+    if (isIdle && this.#idle.get(key) === 'running') this.#idle.set(key, { from: now, until: next, claims });
   }
 
   wake(key: string): void {

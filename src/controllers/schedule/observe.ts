@@ -4,12 +4,14 @@ import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import { isNamespaceBeingDeleted, orAbsent } from '../../kube/absent.ts';
-import type { Name } from '../../kube/kube.ts';
-import type { KubeObject } from '../../kube/objects.ts';
+import type { Kube, Name } from '../../kube/kube.ts';
+import { claimKind, type KubeObject } from '../../kube/objects.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import { listSnapshotsBeingRestored } from '../shared/restored.ts';
-import type { ObservedSchedule } from './observed.ts';
+import { claimNamesOf } from './claims.ts';
+import type { ObservedClaim, ObservedClaims, ObservedSchedule } from './observed.ts';
 import { snapshotsToDelete } from './snapshots.ts';
 
 /**
@@ -31,7 +33,7 @@ export async function observeSchedule(
   ]);
   const own = items.filter(isOwn);
   const others = items.filter((each) => !isOwn(each));
-  const observed: ObservedSchedule = {
+  const objects: ObservedSchedule = {
     now: now(),
     schedule,
     snapshots: own.filter(isNotBeingDeleted),
@@ -39,11 +41,26 @@ export async function observeSchedule(
     ...(cluster === undefined || !isNotBeingDeleted(cluster) ? {} : { cluster }),
     ...lastDeletion(own),
   };
+  const observed = { ...objects, claims: await readClaims(kube, namespace, claimNamesOf(objects)) };
   if (await isNamespaceBeingDeleted(kube, namespace)) return { ...observed, isNamespaceEnding: true };
   // Only then, because a namespace can have thousands of EtcdOperations.
   return snapshotsToDelete(observed).length === 0
     ? observed
     : { ...observed, restoring: await listSnapshotsBeingRestored(kube, namespace) };
+}
+
+/** Whether these PVCs are still as a reconcile has seen them. */
+export const areClaimsUnchanged = async (kube: Kube, namespace: string, before: ObservedClaims): Promise<boolean> =>
+  deepEqual([...(await readClaims(kube, namespace, [...before.keys()]))], [...before]);
+
+async function readClaims(kube: Kube, namespace: string, names: readonly string[]): Promise<ObservedClaims> {
+  const read = async (name: string) => {
+    const claim = await orAbsent(kube.get(claimKind, { namespace, name }));
+    if (claim === undefined || !isNotBeingDeleted(claim)) return [name, 'Gone'] as const;
+    const { uid = '', creationTimestamp = '' } = claim.metadata ?? {};
+    return [name, { uid, createdAt: parseTimeMs(creationTimestamp) }] as const;
+  };
+  return new Map<string, ObservedClaim>(await Promise.all(names.map(read)));
 }
 
 /** The newest `deletionTimestamp` among a schedule's snapshots, if any is being deleted. */

@@ -17,9 +17,16 @@ export interface ObservedSchedule {
    * schedule never deletes them.
    */
   readonly others: readonly EtcdSnapshot[];
+  readonly claims?: ObservedClaims;
   /** The names of EtcdSnapshots that are being restored. They stay until then. */
   readonly restoring?: readonly string[];
   /** When the last deletion began that is not complete yet, in milliseconds since the epoch. */
   readonly deletingSince?: number;
   readonly isNamespaceEnding?: true;
 }
+
+/** The PVCs that have snapshots or get the next one, by name. */
+export type ObservedClaims = ReadonlyMap<string, ObservedClaim>;
+
+/** A PVC that is being deleted is gone: nothing undoes that. `createdAt`: milliseconds since the epoch. */
+export type ObservedClaim = 'Gone' | { readonly uid: string; readonly createdAt: number };

@@ -10,6 +10,7 @@ import { previousCronTimes, nextCronTime } from '../../values/cron.ts';
 import { durationMs } from '../../values/duration.ts';
 import { isCreatedAfter, isMachineZone, parseTimeMs } from '../../values/time.ts';
 import { restrictionsOf, violationOf } from '../../crd/helpers/destination-policy.ts';
+import { destinationOf, hasLostClaim, nextClaimOf } from './claims.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { scheduledSnapshotName } from './snapshot-of.ts';
 import {
@@ -94,9 +95,10 @@ function specProblemOf({ schedule: { spec } }: ObservedSchedule): string | undef
 /** Plans a schedule that is valid and not suspended: its health, its next run, and the next write. */
 function planActiveSchedule(o: ObservedSchedule): SchedulePlan {
   const { schedule, timeZone = 'UTC' } = o.schedule.spec;
-  const next = nextCronTime(schedule, timeZone, o.now);
+  const replacement = runForNewClaim(o);
+  const next = replacement !== undefined && replacement > o.now ? replacement : nextCronTime(schedule, timeZone, o.now);
   const health = { ...healthOf(o), ...(next === undefined ? {} : { next }) };
-  const due = dueRun(o);
+  const due = replacement === o.now ? replacement : dueRun(o);
   const step = nextStep(o, due);
   if (step !== undefined) return { ...health, step };
   if (due === undefined || activeSnapshotProblem(o) !== undefined) return health;
@@ -155,6 +157,17 @@ function immediateRun(o: ObservedSchedule): number | undefined {
 }
 
 /**
+ * The time of the run that replaces lost snapshots, once, after their PVC was created again: now, or in the next minute
+ * if the name for this one is taken.
+ */
+function runForNewClaim(o: ObservedSchedule): number | undefined {
+  const claim = nextClaimOf(o);
+  if (typeof claim !== 'object' || newestGoodSnapshots(o).good !== undefined) return undefined;
+  if ((lastRun(o) ?? 0) >= claim.createdAt || !o.snapshots.some((each) => hasLostClaim(o, each))) return undefined;
+  return o.snapshots.some((each) => isOfRun(o, each, o.now)) ? o.now - (o.now % minuteMs) + minuteMs : o.now;
+}
+
+/**
  * The first minute from `due` on whose name for a scheduled snapshot is free.
  * A deleted schedule with the same name can have used it, for a snapshot with another spec.
  */
@@ -182,7 +195,7 @@ function lastRun({ now, schedule: { status } }: ObservedSchedule): number | unde
 
 /** The state of a schedule, by its destination, its running snapshot, and its last finished one. */
 const healthOf = (o: ObservedSchedule): SchedulePlan =>
-  runningProblemOf(o) ?? destinationProblemOf(o) ?? lastResultOf(o);
+  destinationProblemOf(o) ?? runningProblemOf(o) ?? lastResultOf(o);
 
 /** The problem of the running snapshot. The operator still tries, so its next attempt follows a correction. */
 function runningProblemOf(o: ObservedSchedule): SchedulePlan | undefined {
@@ -206,10 +219,14 @@ function lastResultOf(o: ObservedSchedule): SchedulePlan {
 }
 
 /** Stalls if the next snapshot has no destination. Otherwise only the next run would tell, and that is often at night. */
-function destinationProblemOf({ schedule, cluster }: ObservedSchedule): SchedulePlan | undefined {
-  if ((schedule.spec.template.spec.destination ?? cluster?.spec.backup?.destination) !== undefined) return undefined;
+function destinationProblemOf(o: ObservedSchedule): SchedulePlan | undefined {
+  const destination = destinationOf(o);
+  const { claimName = '' } = destination?.volumeClaim ?? {};
+  if (destination !== undefined && nextClaimOf(o) !== 'Gone') return undefined;
   const message =
-    'The next snapshot has no destination. Set `template.spec.destination`, or `backup.destination` in the EtcdCluster.';
+    destination === undefined
+      ? 'The next snapshot has no destination. Set `template.spec.destination`, or `backup.destination` in the EtcdCluster.'
+      : `No snapshot can be stored: the PVC ${claimName} does not exist, or is being deleted. Create it, or correct \`claimName\`.`;
   return { state: 'stalled', reason: 'NoDestination', message };
 }
 

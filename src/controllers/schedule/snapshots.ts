@@ -9,6 +9,7 @@ import { expiredSnapshotNames, type RetentionCandidate } from '../../values/rete
 import { deepEqual } from '../../values/deep-equal.ts';
 import { snapshotTakenAt } from '../shared/bases.ts';
 import { neededBases } from './bases.ts';
+import { hasLostClaim } from './claims.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { buildScheduledSnapshot } from './snapshot-of.ts';
 
@@ -92,12 +93,14 @@ const isHistoryBase = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?
  * The newest good snapshot of this very cluster, and the newest verified one. A deleted cluster with the same name had
  * other data.
  */
-export function newestGoodSnapshots({ cluster, schedule, snapshots, others }: ObservedSchedule) {
+export function newestGoodSnapshots(o: ObservedSchedule) {
+  const { cluster, schedule, snapshots, others } = o;
   const good = newestFirst([...snapshots, ...others.filter((each) => !isHistoryBase(each))]).filter(
     (snapshot) =>
       isComplete(snapshot) &&
       !hasCorruptAlarm(snapshot.status?.contains) &&
       !isDataMissing(snapshot) &&
+      !hasLostClaim(o, snapshot) &&
       snapshot.spec.clusterName === schedule.spec.clusterName &&
       (cluster === undefined || snapshot.status?.clusterID === cluster.status?.clusterID),
   );

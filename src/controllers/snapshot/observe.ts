@@ -4,10 +4,19 @@ import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules, group } from '../../crd/kinds.ts';
 import { labels, snapshotAppName } from '../../crd/labels.ts';
-import { needsRediscovery, isNeverReconciled } from '../../crd/helpers/origin.ts';
+import { needsRediscovery, isNeverReconciled, originOf } from '../../crd/helpers/origin.ts';
 import { isNamespaceBeingDeleted, orAbsent, orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { configMapKind, crdKind, namespaceKind, podKind, type KubeObject, type Pod } from '../../kube/objects.ts';
+import {
+  claimKind,
+  configMapKind,
+  crdKind,
+  namespaceKind,
+  podKind,
+  type KubeObject,
+  type ObjectMeta,
+  type Pod,
+} from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
@@ -33,6 +42,7 @@ import {
   isSnapshotFinished,
   keepsSettingsWhenFinished,
   findOrDeleteTimeoutMinutes,
+  possibleDataLocationOf,
 } from './assess/state.ts';
 
 /** What the EtcdSnapshot controller reads from: Kubernetes, the clock, and the source of the agent's image. */
@@ -97,10 +107,26 @@ async function observeForWork(
     members,
     program,
     keeps,
+    usedClaim: await readUsedClaim(kube, snapshot, agents),
     isNeededAsNewest: (keeps === 'Newest' && (await hasOlderUndecidedDeletion(kube, snapshot))) || undefined,
     isSought:
       needsRediscovery(snapshot, { cluster, schedule: await readScheduleIfUnseen(kube, snapshot) }) || undefined,
   });
+}
+
+/**
+ * Reads the PVC on which an agent has just written or found the data. It is still the same one, because Kubernetes keeps
+ * a PVC while a Pod names it.
+ */
+async function readUsedClaim(
+  kube: Kube,
+  snapshot: EtcdSnapshot,
+  agents: readonly ObservedAgent[],
+): Promise<ObjectMeta | undefined> {
+  if (!agents.some(({ answer }) => answer?.ok === true)) return undefined;
+  const { volumeClaim } = { ...(possibleDataLocationOf(snapshot) ?? originOf(snapshot)?.location)?.destination };
+  const { namespace = '' } = { ...snapshot.metadata };
+  return volumeClaim && (await orAbsent(kube.get(claimKind, { namespace, name: volumeClaim.claimName })))?.metadata;
 }
 
 /** The number of snapshot agent Pods in a namespace from which no further one starts to find or delete data. */

@@ -1,7 +1,7 @@
 // One observation of an EtcdSnapshot: everything that a decision can use.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
-import type { ConfigMap } from '../../kube/objects.ts';
+import type { ConfigMap, ObjectMeta } from '../../kube/objects.ts';
 import type { AgentProgram } from '../agent-pod/container.ts';
 import type { ObservedAgent } from '../agent-pod/observed.ts';
 import type { DestinationRestriction } from '../../crd/helpers/destination-policy.ts';
@@ -26,6 +26,8 @@ export interface ObservedSnapshot {
   readonly members: readonly HealthyMember[];
   /** How to run an agent. Absent if the operator does not know its own image. */
   readonly program?: AgentProgram;
+  /** The PVC on which an agent has just written or found the data. */
+  readonly usedClaim?: ObjectMeta;
   /** The EtcdSnapshot came back without its status, and its data is not found yet. */
   readonly isSought?: true;
   /** The namespace has enough agents. Never for a snapshot that is to be taken. */

@@ -7,6 +7,7 @@ import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/schema/etcdsnap
 import { rediscoveryReason } from '../../crd/helpers/origin.ts';
 import { progressStatusOf } from '../../crd/helpers/progress.ts';
 import type { Condition } from '../../crd/schema/status.ts';
+import type { ObjectMeta } from '../../kube/objects.ts';
 import { formatBytes } from '../../values/quantity.ts';
 import { truncate } from '../../values/sentence.ts';
 import { clockSkewToleranceMs, parseTimeMs, rfc3339 } from '../../values/time.ts';
@@ -66,7 +67,7 @@ function withDataPresenceChange(o: ObservedSnapshot, change: DataPresenceChange)
 function progressStatus(o: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
   const { snapshot, now, isSought } = o;
   const message = truncate(withLastError(snapshot, progress, now), 4096);
-  const content = storedDataFields(snapshot, progress);
+  const content = storedDataFields(o, progress);
   const isDone = progress.kind === 'succeeded' || isSnapshotComplete(snapshot);
   const isDeleting = isSnapshotBeingDeleted(snapshot) && progress.reason !== 'KeepingData';
   const verdicts = Object.entries({
@@ -146,12 +147,19 @@ function plausibleCompletionTime(
  * The fields that say what is stored. They stay in the status while the snapshot is verified, and while it is being
  * deleted.
  */
-function storedDataFields(snapshot: EtcdSnapshot, { stored, incomplete }: SnapshotProgress): StatusFields | undefined {
-  if (stored !== undefined) return manifestFields(stored);
+function storedDataFields(
+  { snapshot, usedClaim }: ObservedSnapshot,
+  { stored, incomplete }: SnapshotProgress,
+): StatusFields | undefined {
+  if (stored !== undefined) return { ...manifestFields(stored), claimUID: claimUIDOf(stored, usedClaim) };
   if (incomplete !== undefined) return { incompleteLocation: incomplete };
   if (storedLocationOf(snapshot) !== undefined) return snapshot.status;
   return { incompleteLocation: snapshot.status?.incompleteLocation };
 }
+
+/** The UID of the PVC, unless the agent has found the data in another destination. */
+const claimUIDOf = ({ location }: StoredSnapshot, { name, uid }: ObjectMeta = {}): string | undefined =>
+  name === location.destination.volumeClaim?.claimName ? uid : undefined;
 
 /** Some fields of an EtcdSnapshot's status, each of which can be undefined. */
 type StatusFields = { readonly [K in keyof EtcdSnapshotStatus]?: EtcdSnapshotStatus[K] | undefined };

@@ -1021,6 +1021,7 @@ export const fields = {
     'status.incompleteLocation.destination',
     'status.incompleteLocation.manifest',
     'status.incompleteLocation.serviceAccountName',
+    'status.claimUID',
     'status.size',
     'status.uncompressedSize',
     'status.sha256',

@@ -68,8 +68,8 @@ export const snapshotReasons = {
   ),
   ClusterNotFound: person('The EtcdCluster does not exist.', 'Create the cluster, or correct `clusterName`.'),
   NoDestination: person(
-    'A snapshot has no destination.',
-    'Set `destination` in the EtcdSnapshot, or `backup.destination` in the EtcdCluster.',
+    'A snapshot has no destination, or the PVC of a schedule does not exist.',
+    'Set `destination` in the EtcdSnapshot, or `backup.destination` in the EtcdCluster. Create the PVC that it names.',
   ),
   DestinationRestricted: person(
     'A snapshot, a schedule or a restore asks for a destination, recipients or a name that `backup.restrictDestination` does not allow.',

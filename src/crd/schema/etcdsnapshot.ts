@@ -100,6 +100,11 @@ const snapshotStatusSchema = object(
     incompleteLocation: Type.Optional(
       object('Where an attempt has begun to store the snapshot. Absent when the snapshot is complete.', locationFields),
     ),
+    claimUID: Type.Optional(
+      text('UID of the PVC that has the snapshot. Absent for object storage, and before operator 0.3.0.', {
+        maxLength: 64,
+      }),
+    ),
     size: Type.Optional(size('Size in the store.')),
     uncompressedSize: Type.Optional(size('Size of the database.')),
     sha256: Type.Optional(text('SHA-256 of the data in the store, in hexadecimal.', { maxLength: 64 })),

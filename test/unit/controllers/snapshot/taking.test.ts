@@ -6,7 +6,7 @@ import type { EtcdSnapshotSpec } from '../../../../src/crd/schema/etcdsnapshot.t
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { labels } from '../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../src/errors.ts';
-import { podKind } from '../../../../src/kube/objects.ts';
+import { claimKind, podKind } from '../../../../src/kube/objects.ts';
 import { stopAtWrite } from '../../../support/loop/loop.ts';
 import {
   at,
@@ -45,6 +45,16 @@ async function after(ms: number): Promise<void> {
   await env.setAgentStatus({});
   await operator.pass();
 }
+
+test('a snapshot records the UID of the PVC that it is written to', async () => {
+  await env.createCluster();
+  const { metadata } = await env.others.create(claimKind, { metadata: { ...at, name: 'backups' } });
+  await env.create();
+  await after(0);
+  await env.agentsAnswer(storedAnswer);
+  await after(0);
+  expect(await status()).toMatchObject({ result: 'Succeeded', claimUID: metadata?.uid });
+});
 
 describe('a snapshot', () => {
   beforeEach(async () => {
