@@ -5,7 +5,8 @@ kind: EtcdCluster
 metadata:
   name: production
   annotations:
-    # Flux does not delete the cluster when this file disappears from the repository.
+    # Argo CD and Flux do not delete the cluster when this file disappears from Git, or with the Application.
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   # 5 members tolerate the loss of 2: for example one failure while another member restarts.

@@ -33,6 +33,8 @@ export function buildCrd(options: CrdOptions): Record<string, unknown> {
     kind: 'CustomResourceDefinition',
     metadata: {
       name: `${plural}.${group}`,
+      // The deletion of a CRD deletes all its objects, whatever protects them.
+      annotations: { 'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false' },
       labels: {
         'app.kubernetes.io/name': 'etcd-operator',
         'app.kubernetes.io/instance': 'etcd-operator',

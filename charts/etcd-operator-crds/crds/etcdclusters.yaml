@@ -4,6 +4,7 @@ kind: CustomResourceDefinition
 metadata:
   name: etcdclusters.etcdoperator.dev
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     helm.sh/resource-policy: keep
   labels:
     app.kubernetes.io/managed-by: Helm

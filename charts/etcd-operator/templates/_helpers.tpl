@@ -73,8 +73,10 @@ created them. Helm would refuse to install them again. Arguments: the context, a
 {{- end }}
 {{- end }}
 
+{{- /* Argo CD obeys the annotation of Helm when it deletes an Application, but not when it prunes. */}}
 {{- define "etcd-operator.keep" -}}
 helm.sh/resource-policy: keep
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
 {{- end }}
 
 {{- /* Whether an operator for some namespaces gets a ClusterRole with read access. */}}

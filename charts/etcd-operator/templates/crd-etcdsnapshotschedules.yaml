@@ -5,7 +5,8 @@ kind: CustomResourceDefinition
 metadata:
   name: etcdsnapshotschedules.etcdoperator.dev
   annotations:
-    {{- include "etcd-operator.keep" . | nindent 4 }}
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    helm.sh/resource-policy: keep
   labels:
     {{- include "etcd-operator.labels" . | nindent 4 }}
 spec:

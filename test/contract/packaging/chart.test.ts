@@ -57,6 +57,14 @@ describe('with defaults', () => {
     for (const [name, object] of fromManifests) expect({ name, object: fromChart.get(name) }).toEqual({ name, object });
   });
 
+  test('tells Argo CD to prune nothing that Helm keeps', async () => {
+    const options = (await renderChart(helm, chart))
+      .map(({ metadata }) => metadata.annotations ?? {})
+      .filter((annotations) => annotations['helm.sh/resource-policy'] === 'keep')
+      .map((annotations) => annotations['argocd.argoproj.io/sync-options']);
+    expect(new Set(options)).toEqual(new Set(['Prune=false,Delete=false']));
+  });
+
   test('keeps what protects clusters, and what their users need, when it is uninstalled', async () => {
     const kept = (await renderChart(helm, chart)).filter(
       ({ metadata }) => metadata.annotations?.['helm.sh/resource-policy'] === 'keep',

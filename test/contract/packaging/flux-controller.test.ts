@@ -30,7 +30,7 @@ import { freePorts } from '../../support/environments/local-etcd.ts';
 jest.setTimeout(600_000);
 
 const [operator = '', databases = ''] = blocksOf('docs/gitops.md')
-  .filter(({ language }) => language === 'yaml')
+  .filter(({ language, text }) => language === 'yaml' && text.includes('toolkit.fluxcd.io'))
   .map(({ text }) => text);
 /** The namespace of Flux. */
 const home = '--namespace=flux-system';
