@@ -556,7 +556,7 @@ spec:
                 ttlAfterFinished:
                   type: string
                   maxLength: 16
-                  description: "The operator deletes the EtcdOperation this long after its end, such as 1h or 7d. Do not set this with GitOps: GitOps tools create deleted objects again, and the task runs again. Default: never."
+                  description: "The operator deletes the EtcdOperation this long after its end, such as 1h or 7d. It stays if Argo CD or Flux would create it again: see docs/gitops.md. Default: never."
                   x-kubernetes-validations:
                     - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 1.0 && s <= 3599996400.0)))"
                       message: ttlAfterFinished must be a duration of at least 1s, such as 90s or 7d. The units are s, m, h, d and w
@@ -1347,7 +1347,7 @@ spec:
                 conditions:
                   type: array
                   maxItems: 16
-                  description: Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.
+                  description: Ready, Reconciling, Stalled, Complete. ForeignEndpoint and TTLIgnored only as warnings.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type

@@ -4,6 +4,7 @@
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster, MemberStatus } from '../../crd/schema/etcdcluster.ts';
 import type { OperationType } from '../../crd/schema/etcdoperation.ts';
+import { isRecreatedFromGit } from '../../crd/helpers/gitops.ts';
 import { operationIdentityOf, isOwnRestore } from '../../crd/helpers/operation-note.ts';
 import { isRestoredObject } from '../../crd/helpers/origin.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
@@ -109,9 +110,13 @@ const cameBackMessage =
 const unknownType = (type: string): string =>
   `This operator is too old for the type ${type}, and does nothing. Upgrade the operator, or delete this operation.`;
 
-/** Keeps a finished operation until its `ttlAfterFinished` has passed, and then deletes it. */
-function planAfterCompletion({ operation: { spec }, now }: ObservedOperation, completedAt: number): OperationPlan {
-  if (spec.ttlAfterFinished === undefined) return { kind: 'over' };
+/**
+ * Keeps a finished operation until its `ttlAfterFinished` has passed, and then deletes it. One that is in Git stays: it
+ * would come back, and run again.
+ */
+function planAfterCompletion({ operation, now }: ObservedOperation, completedAt: number): OperationPlan {
+  const { spec } = operation;
+  if (spec.ttlAfterFinished === undefined || isRecreatedFromGit(operation)) return { kind: 'over' };
   const until = completedAt + durationMs(spec.ttlAfterFinished);
   return until <= now ? { kind: 'delete' } : { kind: 'over', until };
 }

@@ -2,7 +2,9 @@
 // Pure.
 import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
 import { healthConditions, pendingHealthOf, stallOf, timeReconcilingMs, type Health } from '../../crd/health.ts';
+import { isRecreatedFromGit } from '../../crd/helpers/gitops.ts';
 import type { EtcdOperationStatus, OperationResult, OperationType } from '../../crd/schema/etcdoperation.ts';
+import type { Condition } from '../../crd/schema/status.ts';
 import { truncate } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -12,8 +14,19 @@ import type { OperationPlan } from './plan.ts';
 import type { OperationProgress } from './progress.ts';
 
 /** Computes the status of an EtcdOperation from an observation and its plan. */
-export const reportOperation = (o: ObservedOperation, plan: OperationPlan): EtcdOperationStatus =>
-  plan.kind === 'over' || plan.kind === 'delete' ? withObservedGeneration(o) : progressStatus(o, plan);
+export function reportOperation(o: ObservedOperation, plan: OperationPlan): EtcdOperationStatus {
+  const status = plan.kind === 'over' || plan.kind === 'delete' ? withObservedGeneration(o) : progressStatus(o, plan);
+  const others = status.conditions?.filter(({ type }) => type !== 'TTLIgnored');
+  return others === undefined ? status : { ...status, conditions: [...others, ...ttlNotices(o)] };
+}
+
+/** The condition TTLIgnored, if the operation has a time to live that does not count. */
+function ttlNotices({ operation, now }: ObservedOperation): readonly Condition[] {
+  if (operation.spec.ttlAfterFinished === undefined || !isRecreatedFromGit(operation)) return [];
+  const message =
+    'The operator keeps this operation beyond ttlAfterFinished: Argo CD or Flux would create it again, and it would run again. To delete it, remove it from Git.';
+  return [buildCondition(operation, now, 'TTLIgnored', { status: 'True', reason: 'ManagedByGitOps', message })];
+}
 
 /**
  * Builds the status of an unfinished or just finished EtcdOperation from its progress: times, result and conditions.

@@ -2,16 +2,17 @@
 // of labels to each object, and `managedFields` are up to half of its bytes. Pure.
 import { apiVersion } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
+import { gitOpsAnnotations, gitOpsLabels } from '../../crd/helpers/gitops.ts';
 import { exportedOrigin, veleroRestoreLabel } from '../../crd/helpers/origin.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { withoutManagedFields } from '../../kube/trimmed.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
 /** The names of the annotations that the operator uses, which survive the trimming of an object. */
-const operatorAnnotations: ReadonlySet<string> = new Set(Object.values(annotations));
+const operatorAnnotations: ReadonlySet<string> = new Set([...Object.values(annotations), ...gitOpsAnnotations]);
 
 /** The names of the labels that the operator uses, which survive the trimming of an object. */
-const operatorLabels: ReadonlySet<string> = new Set([...Object.values(labels), veleroRestoreLabel]);
+const operatorLabels: ReadonlySet<string> = new Set([...Object.values(labels), veleroRestoreLabel, ...gitOpsLabels]);
 
 /** The labels or annotations that have one of these names. */
 const pick = (all: Readonly<Record<string, string>>, names: ReadonlySet<string>): Record<string, string> =>

@@ -155,7 +155,7 @@ const operationSpecSchema = object(
     ),
     ttlAfterFinished: Type.Optional(
       durationSchema(
-        'The operator deletes the EtcdOperation this long after its end, such as 1h or 7d. Do not set this with GitOps: GitOps tools create deleted objects again, and the task runs again. Default: never.',
+        'The operator deletes the EtcdOperation this long after its end, such as 1h or 7d. It stays if Argo CD or Flux would create it again: see docs/gitops.md. Default: never.',
         messages.operationTtl,
       ),
     ),
@@ -182,7 +182,12 @@ const operationStatusSchema = object(
     check: Type.Optional(checkStatusSchema),
     usage: Type.Optional(usageReportSchema),
     conditions: Type.Optional(
-      list('Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.', conditionSchema, 16, ['type']),
+      list(
+        'Ready, Reconciling, Stalled, Complete. ForeignEndpoint and TTLIgnored only as warnings.',
+        conditionSchema,
+        16,
+        ['type'],
+      ),
     ),
   },
   {

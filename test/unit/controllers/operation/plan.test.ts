@@ -5,6 +5,9 @@ import type { EtcdOperationStatus } from '../../../../src/crd/schema/etcdoperati
 import type { ObservedOperation, MemberPodState } from '../../../../src/controllers/operation/observed.ts';
 import { planOperation } from '../../../../src/controllers/operation/plan.ts';
 import { reportOperation } from '../../../../src/controllers/operation/report.ts';
+import { trimObject } from '../../../../src/controllers/runtime/trim.ts';
+import { apiVersion } from '../../../../src/crd/kinds.ts';
+import type { ObjectMeta } from '../../../../src/kube/objects.ts';
 import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
 import { bootstrapStatus } from '../../../support/builders/observed.ts';
 import { expectProgress, restartSpec } from '../../../support/loop/operations.ts';
@@ -185,6 +188,28 @@ describe('a complete operation', () => {
     ['is then deleted', '30s', { kind: 'delete' }],
   ])('%s', (_, ttl, decided) => {
     expect(planOperation(bare(done, ttl))).toEqual(decided);
+  });
+
+  const tracked = { 'argocd.argoproj.io/tracking-id': 'shop:etcdoperator.dev/EtcdOperation:prod/now' };
+  const ofFlux = { 'kustomize.toolkit.fluxcd.io/name': 'databases' };
+
+  test.each<[string, ObjectMeta, boolean]>([
+    ['that Argo CD tracks stays beyond its TTL', { annotations: tracked }, true],
+    ['with the label of Argo CD stays', { labels: { 'argocd.argoproj.io/instance': 'shop' } }, true],
+    ['of a Kustomization stays', { labels: ofFlux }, true],
+    ['of a HelmRelease stays', { labels: { 'helm.toolkit.fluxcd.io/name': 'shop' } }, true],
+    ['that is a copy of a tracked one is deleted', { name: 'copy', annotations: tracked }, false],
+    ['with a generated name is deleted', { generateName: 'no', annotations: tracked }, false],
+    ['that is a hook of Argo CD is deleted', { annotations: { ...tracked, 'argocd.argoproj.io/hook': 'Sync' } }, false],
+    ['that is a hook of Helm is deleted', { labels: ofFlux, annotations: { 'helm.sh/hook': 'post-upgrade' } }, false],
+  ])('%s', (_, marks, stays) => {
+    const { operation, ...rest } = bare({ ...done, conditions: [] }, '30s');
+    const metadata = { ...operation.metadata, ...marks };
+    const o = { ...rest, operation: trimObject({ ...operation, apiVersion, metadata }) };
+    const plan = planOperation(o);
+    expect([plan, reportOperation(o, plan).conditions?.map(({ type }) => type)]).toEqual(
+      stays ? [{ kind: 'over' }, ['TTLIgnored']] : [{ kind: 'delete' }, []],
+    );
   });
 
   test('is never repeated', () => {
