@@ -161,6 +161,7 @@ spec:
                         - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 1.0 && s <= 3599996400.0)))"
                           message: retention.maxAge must be a duration such as 30d or 12w. The units are s, m, h, d and w, and m means minutes
                           optionalOldSelf: true
+                  x-kubernetes-map-type: atomic
                 failedHistoryLimit:
                   type: integer
                   format: int32
@@ -186,6 +187,7 @@ spec:
                           optionalOldSelf: true
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: template.labels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                      x-kubernetes-map-type: atomic
                     annotations:
                       type: object
                       additionalProperties:
@@ -198,6 +200,7 @@ spec:
                           message: template.annotations must not contain names that start with etcdoperator.dev/. The operator sets them itself
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                           message: template.annotations must have valid Kubernetes names like note or example.com/note
+                      x-kubernetes-map-type: atomic
                     spec:
                       description: The spec of the EtcdSnapshots, without clusterName.
                       default: {}

@@ -116,7 +116,11 @@ const compatibleChanges: Readonly<Record<string, CompatibilityCheck>> = {
   shortNames: keepsAllItems,
   categories: keepsAllItems,
   subresources: keepsAllFields,
-  default: keepsAllFields,
+  // test/contract/crd/crd-revert.test.ts checks that an empty default changes no Pod hash.
+  default: (before, now) => keepsAllFields(before, now) || (before === undefined && isDeepStrictEqual(now, {})),
+  nullable: (before, now) => before === undefined || before === now,
+  // It changes who owns a field in server-side apply, and not what is valid or stored.
+  'x-kubernetes-map-type': () => true,
   enum: (before, now) => now === undefined || (before !== undefined && keepsAllItems(before, now)),
   required: (before, now) => keepsAllItems(now, before),
   pattern: (before, now) => isSameOrRemoved(withoutHint(before), withoutHint(now)),

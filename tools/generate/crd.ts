@@ -1,5 +1,6 @@
 // Creates a CustomResourceDefinition from a TypeBox schema. Fields with a default are not required.
 import type { TSchema } from '@sinclair/typebox';
+import { withRevertibleObjects } from './revertible.ts';
 
 /** What a CustomResourceDefinition is generated from: names, schema, scale subresource and printer columns. */
 export interface CrdOptions {
@@ -66,7 +67,8 @@ type Schemas = Readonly<Record<string, TSchema>>;
 function rootSchema(schema: TSchema): Record<string, unknown> {
   const every = { apiVersion: { type: 'string' }, kind: { type: 'string' }, metadata: { type: 'object' } };
   const own = structuralSchema(schema);
-  return { ...own, properties: { ...every, ...structuralSchemas(schema['properties']) } };
+  const fields = structuralSchemas(schema['properties']);
+  return { ...own, properties: { ...every, ...fields, spec: withRevertibleObjects(Object(fields['spec'])) } };
 }
 
 /** Converts a TypeBox schema into a CRD's structural schema, in which fields with a default are not required. */

@@ -237,6 +237,7 @@ spec:
                         minimum: 0
                       maxProperties: 16
                       description: "CPU and memory that a member cannot exceed. etcd adapts to both limits when its container starts, also to limits that a LimitRange or an autoscaler sets. Default: none."
+                  x-kubernetes-map-type: atomic
                 storage:
                   description: Where members keep their data. Each member has its own volume.
                   default:
@@ -332,6 +333,7 @@ spec:
                           optionalOldSelf: true
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: storage.claimLabels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                      x-kubernetes-map-type: atomic
                     claimAnnotations:
                       type: object
                       additionalProperties:
@@ -344,6 +346,7 @@ spec:
                           message: storage.claimAnnotations must not contain names of the operator or Kubernetes. They start with etcdoperator.dev/, pv.kubernetes.io/, volume.kubernetes.io/ or volume.beta.kubernetes.io/
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                           message: storage.claimAnnotations must have valid Kubernetes names like note or example.com/note
+                      x-kubernetes-map-type: atomic
                 inheritedMetadata:
                   description: Labels and annotations of all objects that the operator creates for this cluster, except PVCs. storage.claimLabels and storage.claimAnnotations are for PVCs. A change restarts no member.
                   type: object
@@ -373,6 +376,7 @@ spec:
                           message: inheritedMetadata.annotations must not contain names that start with etcdoperator.dev/. The operator sets them itself
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                           message: inheritedMetadata.annotations must have valid Kubernetes names like note or example.com/note
+                  x-kubernetes-map-type: atomic
                 pod:
                   description: Settings of the Pods of the members.
                   x-kubernetes-validations:
@@ -393,6 +397,7 @@ spec:
                           optionalOldSelf: true
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: pod.labels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                      x-kubernetes-map-type: atomic
                     annotations:
                       type: object
                       additionalProperties:
@@ -405,10 +410,12 @@ spec:
                           message: pod.annotations must not contain names that start with etcdoperator.dev/. The operator sets them itself
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                           message: pod.annotations must have valid Kubernetes names like note or example.com/note
+                      x-kubernetes-map-type: atomic
                     affinity:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                       description: "Affinity, as in a Pod. Without topologySpreadConstraints, the operator adds a preferred anti-affinity between the members. Default: none."
+                      x-kubernetes-map-type: atomic
                     nodeSelector:
                       type: object
                       additionalProperties:
@@ -416,6 +423,7 @@ spec:
                         maxLength: 4096
                       maxProperties: 64
                       description: "Labels that nodes must have. At most 64. Default: none."
+                      x-kubernetes-map-type: atomic
                     tolerations:
                       type: array
                       maxItems: 64
@@ -460,10 +468,12 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                       description: Security context of the Pods. Each field replaces the default of the operator. The defaults fit the Pod Security level restricted.
+                      x-kubernetes-map-type: atomic
                     containerSecurityContext:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                       description: Security context of the container etcd. Each field replaces the default of the operator. The defaults fit the Pod Security level restricted.
+                      x-kubernetes-map-type: atomic
                     terminationGracePeriodSeconds:
                       type: integer
                       format: int32
@@ -500,6 +510,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                             description: Where the value is, as in a container. Use secretKeyRef if it has a password.
+                            x-kubernetes-map-type: atomic
                         required:
                           - name
                     volumes:
@@ -525,10 +536,12 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                             description: A Secret, as in a Pod.
+                            x-kubernetes-map-type: atomic
                           configMap:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                             description: A ConfigMap, as in a Pod.
+                            x-kubernetes-map-type: atomic
                           emptyDir:
                             description: An empty folder, as in a Pod.
                             type: object
@@ -543,6 +556,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 description: Above this size, Kubernetes evicts the member.
                                 maxLength: 32
+                            x-kubernetes-map-type: atomic
                         required:
                           - name
                     volumeMounts:
@@ -578,6 +592,7 @@ spec:
                         required:
                           - name
                           - mountPath
+                  default: {}
                 placement:
                   description: What the operator does about members that share a node or a zone.
                   type: object
@@ -588,6 +603,7 @@ spec:
                         - Never
                         - Automatic
                       description: "Automatic: if the loss of one node or zone would end the quorum for 10 minutes, the operator replaces a healthy member by one in a better place. Maintenance windows apply. Never: the operator only warns. Default: Never."
+                  x-kubernetes-map-type: atomic
                 etcd:
                   description: Settings of etcd. Fields that you leave out keep the default of etcd, or the default that the field names.
                   default:
@@ -723,6 +739,7 @@ spec:
                         - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(k, !k.matches('^(experimental-)?((enable|socket)-.*|debug|memory-mlock|stop-grpc-service-on-defrag|txn-mode-write-with-shared-buffer)$') || k.matches('^-*(experimental-)?(name|data-dir|wal-dir|config-file|force-new-cluster|unsafe-no-fsync|strict-reconfig-check|pre-vote|max-learners|feature-gates|downgrade-check-time|next-cluster-version-compatible|ca-file|cert-file|key-file|trusted-ca-file|crl-file|auto-tls|cipher-suites|self-signed-cert-validity|quota-backend-bytes|snapshot-count|heartbeat-interval|election-timeout|max-request-bytes|metrics|log-level|logger|version|help|h|(initial-|listen-|advertise-|discovery|proxy|peer-|client-|tls-|v2-|enable-v2|auto-compaction-|corrupt-check-|compact-hash-check-).*)$') || self[k].matches('^([01tTfF]|true|True|TRUE|false|False|FALSE)?$')))
                           message: in etcd.extraArgs, a switch such as enable-pprof must be "true" or "false"
                           optionalOldSelf: true
+                      x-kubernetes-map-type: atomic
                 integrity:
                   description: What happens if the data of members differs. The operator compares the hash of all data that etcd keeps of each compaction (from 3.5 on).
                   default:
@@ -791,6 +808,7 @@ spec:
                             - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 1.0 && s <= 3599996400.0)))"
                               message: recovery.quorumLoss.after must be a duration of at least 1s, such as 30m. The units are s, m, h, d and w
                               optionalOldSelf: true
+                      x-kubernetes-map-type: atomic
                 rollout:
                   description: How a change of the spec reaches the members.
                   default:
@@ -996,6 +1014,7 @@ spec:
                         - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 3600.0 && s <= 3599996400.0)))"
                           message: tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. The default is 30d. The units are s, m, h, d and w
                           optionalOldSelf: true
+                  nullable: true
                 auth:
                   description: "Users of etcd, and what they are allowed to do. Users and roles that are not listed stay as they are. Default: everybody who can connect has all rights."
                   x-kubernetes-validations:
@@ -1179,6 +1198,7 @@ spec:
                         required:
                           - namespaces
                           - prefix
+                  nullable: true
                 maintenance:
                   description: When the operator can restart members for a change.
                   type: object
@@ -1234,6 +1254,8 @@ spec:
                           x-kubernetes-validations:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0
                               message: maintenance.defragment.minReclaim must be a quantity of at least 1Mi, such as 500Mi. Write Mi, Gi, M or G, without B or a space
+                      x-kubernetes-map-type: atomic
+                  default: {}
                 backup:
                   description: What the snapshots of this cluster share. An EtcdSnapshot can choose otherwise, unless restrictDestination is true.
                   x-kubernetes-validations:
@@ -1518,6 +1540,7 @@ spec:
                               message: backup.agent.annotations must not contain names that start with etcdoperator.dev/. The operator sets them itself
                             - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                               message: backup.agent.annotations must have valid Kubernetes names like note or example.com/note
+                      x-kubernetes-map-type: atomic
                     history:
                       description: "Continuous backup: stores all writes beside the snapshots, for point-in-time recovery. An empty object turns this on. Needs backup.destination. If you remove the field, what is stored stays."
                       type: object
@@ -1540,6 +1563,8 @@ spec:
                             - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 1.0 && s <= 3599996400.0)))"
                               message: backup.history.keep must be a duration such as 72h or 30d. The units are s, m, h, d and w, and m means minutes
                               optionalOldSelf: true
+                      x-kubernetes-map-type: atomic
+                  default: {}
                 bootstrap:
                   description: How the operator creates the cluster.
                   type: object
@@ -1823,6 +1848,8 @@ spec:
                         acceptLoss:
                           type: boolean
                           description: "For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
+                      x-kubernetes-map-type: atomic
+                  default: {}
                 standby:
                   description: "Live migration: makes the new cluster a standby of another etcd. The standby replicates each write there, and serves no client until an EtcdOperation of type Switch takes over. You can set this only when you create the cluster, and remove it only after the takeover. An edit can correct each field in it."
                   x-kubernetes-validations:
@@ -1983,6 +2010,7 @@ spec:
                           optionalOldSelf: true
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: service.labels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                      x-kubernetes-map-type: atomic
                     annotations:
                       type: object
                       additionalProperties:
@@ -1995,6 +2023,7 @@ spec:
                           message: service.annotations must not contain names that start with etcdoperator.dev/. The operator sets them itself
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                           message: service.annotations must have valid Kubernetes names like note or example.com/note
+                      x-kubernetes-map-type: atomic
                     loadBalancerClass:
                       type: string
                       maxLength: 253
@@ -2318,6 +2347,7 @@ spec:
                                       message: an ipBlock of networkPolicy takes address ranges such as 10.0.0.0/8 or fd00::/64. For one address, add /32 or /128
                             required:
                               - cidr
+                  x-kubernetes-map-type: atomic
                 deletionProtection:
                   type: boolean
                   description: "Kubernetes refuses to delete this cluster. This needs the admission policy of the operator. The deletion of the namespace still deletes the cluster. Default: false."

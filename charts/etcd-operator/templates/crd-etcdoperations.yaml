@@ -525,6 +525,7 @@ spec:
                           - StopLeader
                           - KillLeader
                         description: StopLeader or KillLeader.
+                  x-kubernetes-map-type: atomic
                 usage:
                   description: "For the type AnalyzeUsage: which keys the lists cover. Default: all."
                   type: object
@@ -539,6 +540,7 @@ spec:
                       description: "How many levels below the prefix are listed. A slash ends a level. Default: 8."
                       minimum: 1
                       maximum: 8
+                  x-kubernetes-map-type: atomic
                 survivor:
                   type: string
                   maxLength: 63

@@ -12,7 +12,7 @@ export function rotateCertificatesProgress(
   { operation, trustingSince }: ObservedOperation,
   cluster: EtcdCluster,
 ): OperationProgress {
-  if (cluster.spec.tls === undefined && cluster.status?.tls === undefined) {
+  if ((cluster.spec.tls ?? cluster.status?.tls) === undefined) {
     const name = cluster.metadata?.name ?? '';
     const message = `EtcdCluster ${name} has no certificates. Set spec.tls, or delete this operation.`;
     return { kind: 'stalled', reason: 'WaitingForTLS', message };

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import { messages } from '../../../src/crd/schema/messages.ts';
 import { validateSpec } from '../../../src/crd/validate.ts';
 import { etcdClusterCrd } from '../../../tools/generate/crds.ts';
+import { emptySections } from '../../../tools/generate/revertible.ts';
 import {
   acceptedSpecs,
   defaulted,
@@ -59,7 +60,7 @@ describe('good input', () => {
   test.each(acceptedSpecs)('takes $title and fills in the defaults', async ({ spec }) => {
     const answer = await env.create(spec, 'etcd', `${strictValidation}&dryRun=All`);
     expect([answer.status, answer.message]).toEqual([201, '']);
-    expect(answer.object['spec']).toEqual(defaulted(spec));
+    expect(answer.object['spec']).toEqual({ ...emptySections, ...defaulted(spec) });
   });
 
   test.each(numericQuantitySpecs)('takes the numbers in %j, and keeps them', async (spec) => {
