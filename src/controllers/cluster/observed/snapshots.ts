@@ -96,5 +96,7 @@ export function snapshotProblemOf({
   const isStalled = conditions.some(({ type, status }) => type === 'Stalled' && status === 'True');
   // Another obstacle has come since the last failure.
   if (natureOf(reason) !== 'work' && reason !== lastFailure?.reason) return { words: message, needsPerson: isStalled };
-  return lastFailure && { words: lastFailure.message, needsPerson: natureOf(lastFailure.reason) === 'person' };
+  return (
+    lastFailure && { words: lastFailure.message, needsPerson: isStalled || natureOf(lastFailure.reason) === 'person' }
+  );
 }
