@@ -3,6 +3,7 @@ import { robustnessScenario } from '../robustness/scenario.ts';
 import { drawSchedule } from '../robustness/schedule.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
 import { applications } from './applications.ts';
+import { argoCD } from './argo-cd.ts';
 import { byHand } from './by-hand.ts';
 import { changeOfFive, changeOfOne, changeOfThree, changeThatFails } from './change.ts';
 import { claimDeleted } from './claim-deleted.ts';
@@ -174,6 +175,7 @@ export const scenarios: readonly Scenario[] = [
   repair,
   hibernate,
   hibernateAndResize,
+  argoCD,
   claimDeleted,
   volumesLost,
   coldStart,

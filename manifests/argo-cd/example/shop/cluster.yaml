@@ -1,0 +1,31 @@
+# Wave 0. It needs nothing of a later wave to become Healthy.
+apiVersion: etcdoperator.dev/v1alpha1
+kind: EtcdCluster
+metadata:
+  name: etcd
+  annotations:
+    argocd.argoproj.io/sync-wave: '0'
+    # The cluster stays when this file disappears from Git, and when the Application is deleted.
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+spec:
+  size: 3
+  version: 3.6.18
+  deletionProtection: true
+  bootstrap:
+    # If the cluster is deleted all the same, the next sync continues with the data on its PVCs.
+    retainedClaims: Adopt
+  storage:
+    size: 8Gi
+  tls:
+    peer:
+      mode: Require
+    client:
+      mode: Require
+  auth:
+    enabled: true
+  backup:
+    # Object storage also survives the loss of Kubernetes: see docs/stores.md.
+    destination:
+      type: VolumeClaim
+      volumeClaim:
+        claimName: etcd-snapshots
