@@ -18,6 +18,7 @@ import { create } from './create.ts';
 import { databaseFull, databaseTooSmall } from './database-full.ts';
 import { degraded } from './degraded.ts';
 import { deleted, namespaceDeleted } from './delete.ts';
+import { diskOutages } from './disk-outages.ts';
 import { drained, drainedAmidGrowth } from './drain.ts';
 import { falseAlarms } from './false-alarms.ts';
 import { helmUmbrella } from './helm-umbrella.ts';
@@ -59,6 +60,7 @@ import { pluginOperations } from './plugin-operations.ts';
 import { plugin, releasedPlugin } from './plugin.ts';
 import { policies } from './policies.ts';
 import { agentsUnderPolicies } from './policies-agents.ts';
+import { powerCut } from './power-cut.ts';
 import { quickstart, releaseFiles } from './quickstart.ts';
 import { quorumLost, quorumLostAmidUpgrade, quorumLostWithUsers } from './quorum-lost.ts';
 import { rebalanceAfterDrain, rebalanceAfterZoneOutage, zoneWarning } from './rebalance.ts';
@@ -91,6 +93,7 @@ import { standby } from './standby.ts';
 import { tlsRenewed } from './tls-renewed.ts';
 import { snapshotsAfterRotation } from './snapshot-rotation.ts';
 import { storageGrows } from './storage-grows.ts';
+import { walBudget } from './wal-budget.ts';
 import { tlsFromSecret, tlsFromTheStart, tlsLater, tlsOff, tlsRotation, tlsUpgrade } from './tls.ts';
 import { twenty } from './twenty.ts';
 import { tenants, tenantsWithPasswords } from './tenants.ts';
@@ -112,6 +115,7 @@ export const scenarios: readonly Scenario[] = [
   ...applications,
   twenty,
   storageGrows,
+  walBudget,
   lostCluster,
   podAdditions,
   upgradeAndRestore,
@@ -239,6 +243,8 @@ export const scenarios: readonly Scenario[] = [
   drained,
   nodeLost,
   historyNodes,
+  powerCut,
+  diskOutages,
   wipedDisk,
   wrongData,
   ipv6,

@@ -1,5 +1,5 @@
 // Lets server-side apply empty an object of a spec again. Kubernetes 1.34 and earlier leave null when apply removes the
-// last key, and then refuse that null. Why these keywords: docs/decisions/0049-empty-objects.md
+// last key, and then refuse that null. Why these keywords: docs/decisions/0050-empty-objects.md
 import type { TSchema } from '@sinclair/typebox';
 
 /** Sections of an EtcdCluster that mean the same when they are empty or absent. The default replaces the null. */

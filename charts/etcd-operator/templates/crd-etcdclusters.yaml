@@ -268,7 +268,7 @@ spec:
                           optionalOldSelf: true
                     maxSize:
                       x-kubernetes-int-or-string: true
-                      description: "Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth."
+                      description: "Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota, when the WAL is about to fill a volume, and when a volume is full. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth."
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0
@@ -659,7 +659,7 @@ spec:
                     snapshotCount:
                       type: integer
                       format: int32
-                      description: "Number of changes after which a member writes a raft snapshot, from 10 to 1000000. Default: 10000, or 1000 for members of 3.6 during an upgrade to 3.7."
+                      description: "Number of changes after which a member writes a raft snapshot, from 10 to 1000000. Until then, all these changes stay in the WAL on its volume. Default: one for each 2Mi of storage.size, from 100 to 10000, and at most 1000 for members of 3.6 during an upgrade to 3.7."
                       minimum: 10
                       maximum: 1000000
                     heartbeatInterval:
@@ -788,7 +788,7 @@ spec:
                         - Report
                       description: "What the operator does about a member that runs, but is slow, stuck or partitioned. Mitigate: moves the leader and new clients away. If the member fails reads, restarts it once, and replaces it after replaceAfter. Report: only reports it. Default: Mitigate."
                     quorumLoss:
-                      description: What the operator does after the data of so many members is lost that the others are no quorum. The operator never gives up members that can come back.
+                      description: What the operator does after the data of so many members is lost or damaged that the others are no quorum. The operator never gives up members that can come back, and damaged members only if an intact voter runs.
                       type: object
                       properties:
                         policy:
@@ -3246,12 +3246,15 @@ spec:
                             type: integer
                             format: int64
                             description: The last log entry that the member knows to be committed. Absent if the member did not answer since the loss.
+                          unwritable:
+                            type: boolean
+                            description: True if etcd cannot run on this data, because the volume is full or read-only.
                         required:
                           - name
                     away:
                       type: array
                       maxItems: 9
-                      description: "Members that can come back with their data: their volumes exist, but not on a node that answers."
+                      description: "Members that can come back with their data: their volumes exist, but have I/O errors, or are not on a node that answers."
                       x-kubernetes-list-type: atomic
                       items:
                         type: string
@@ -3266,6 +3269,26 @@ spec:
                         type: string
                         maxLength: 63
                         description: Name of a member.
+                    damaged:
+                      type: array
+                      maxItems: 9
+                      description: Members that cannot start, because etcd has found a damaged file at repeated starts.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A member.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            description: Name of the member.
+                          file:
+                            type: string
+                            maxLength: 32
+                            description: "WAL: a recovery can still use the database file. Database: a recovery can use nothing."
+                        required:
+                          - name
+                          - file
                     leaderless:
                       type: boolean
                       description: True if the survivors run, but have elected no leader for a minute. They cannot connect to each other, or etcd waits for voters that the operator does not know.
@@ -3321,7 +3344,7 @@ spec:
                         description: The last log entry of the survivor. The new cluster has all data up to this entry.
                       possiblyIncomplete:
                         type: boolean
-                        description: Most volumes were lost or damaged during a restore of the newest data, so the survivor can lack writes.
+                        description: "The data of the survivor can lack writes: only its database file was usable, or most volumes were lost or damaged during a restore of the newest data."
                       givenUp:
                         type: array
                         maxItems: 9

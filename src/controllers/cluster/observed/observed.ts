@@ -27,6 +27,7 @@ import type { ScheduleFacts, SnapshotAgent, VersionSnapshot } from './snapshots.
 import type { StandbyFacts } from './standby/standby.ts';
 import type { RetainedObject } from './retained.ts';
 import type { Sample } from './degraded.ts';
+import type { WALFacts } from './wal.ts';
 
 /** One observation of a cluster: the only input of every decision. */
 export interface Observed {
@@ -48,6 +49,8 @@ export interface Observed {
   readonly fence?: ObservedFence;
   /** Absent until two voters are healthy. */
   readonly compaction?: CompactionHashCheck;
+  /** Absent until the cluster has so many raft entries that they can fill a WAL file. */
+  readonly wal?: WALFacts;
   /** Absent until the operator has issued certificates. */
   readonly certificates?: Certificates;
   /** Absent while etcd does not answer, and for clusters that have neither users nor TLS. */
@@ -109,6 +112,8 @@ export interface Observed {
   readonly versionSnapshot?: VersionSnapshot;
   /** Absent if no snapshot is to be restored, and after the first member has started. */
   readonly restore?: RestoreSource;
+  /** By container: the panic in its log, or empty if that has none. Absent unless a container has ended with one. */
+  readonly panics?: Readonly<Record<string, string>>;
   /** Absent without a restore Pod. */
   readonly restoreProgress?: RestoreProgress;
   /** Absent if no EtcdOperation asks for a restore of this etcd cluster. */

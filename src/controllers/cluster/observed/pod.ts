@@ -1,6 +1,7 @@
 // The Pod of a member. Pure.
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
 import { findPodCondition, type Pod } from '../../../kube/objects.ts';
+import { wholeQuantity } from '../../../values/quantity.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { etcdContainerName, hasReplacedImage, dataVolumeName } from '../desired/container.ts';
@@ -18,6 +19,8 @@ export interface PodFacts {
   readonly deleting: boolean;
   /** Where the data of the member is. Absent in dumps of older operators. */
   readonly medium?: 'Disk' | 'Memory';
+  /** The size of the data volume when the Pod was created. Absent on Pods of older operators. */
+  readonly volumeBytes?: number;
   readonly node?: string;
   /** Since when the scheduler finds no node for the Pod; milliseconds since the epoch. */
   readonly unschedulableSince?: number;
@@ -33,6 +36,8 @@ export interface PodFacts {
   readonly letsOperatorIn?: true;
   /** The value of `--auth-token`. */
   readonly authToken?: string;
+  /** Which of `snapshot-count` and `max-wals` the Pod has as arguments. Absent: none. */
+  readonly walFlags?: readonly string[];
   readonly inQuorum: boolean;
   /** When the operator closed the readiness gate for a defragmentation; milliseconds since the epoch. */
   readonly withdrawnAt?: number;
@@ -97,6 +102,7 @@ export function podFacts(pod: Pod): PodFacts {
     resources: resourceFacts(pod),
     ...operatorMetadataFacts(pod),
     ...clientAuthFacts(pod),
+    ...storageFacts(pod),
     ...unreservedMetadata(pod),
     ...podAddressAndNode(pod),
   });
@@ -154,13 +160,28 @@ function operatorMetadataFacts(pod: Pod) {
  * Extracts from a member's Pod its `--auth-token` setting, and whether it serves https without requiring client
  * certificates, or requires them only to let the operator in.
  */
-function clientAuthFacts({ metadata, spec }: Pod) {
-  const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
-  const has = (flag: string) => args.some((arg) => arg.startsWith(`--${flag}=`));
+function clientAuthFacts(pod: Pod) {
+  const { metadata } = pod;
+  const has = (flag: string) => hasFlag(pod, flag);
   return {
-    authToken: args.findLast((arg) => arg.startsWith('--auth-token='))?.replace('--auth-token=', ''),
+    authToken: etcdArgsOf(pod)
+      .findLast((arg) => arg.startsWith('--auth-token='))
+      ?.replace('--auth-token=', ''),
     withoutCertificates: has('cert-file') && !has('client-cert-auth') ? (true as const) : undefined,
     letsOperatorIn: metadata?.annotations?.[annotations.letsOperatorIn] === 'true' ? (true as const) : undefined,
+  };
+}
+
+const etcdArgsOf = ({ spec }: Pod): readonly string[] =>
+  spec?.containers.find(({ name }) => name === etcdContainerName)?.args ?? [];
+
+const hasFlag = (pod: Pod, flag: string): boolean => etcdArgsOf(pod).some((arg) => arg.startsWith(`--${flag}=`));
+
+function storageFacts(pod: Pod) {
+  const flags = ['snapshot-count', 'max-wals'].filter((flag) => hasFlag(pod, flag));
+  return {
+    volumeBytes: wholeQuantity(pod.metadata?.annotations?.[annotations.volumeBytes] ?? ''),
+    walFlags: flags.length === 0 ? undefined : flags,
   };
 }
 

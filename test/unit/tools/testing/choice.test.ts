@@ -86,6 +86,7 @@ describe('npm test', () => {
       'disaster',
       'lost-cluster',
       'storage-grows',
+      'wal-budget',
       'zones',
       'member-stopped',
       'degraded-intermittent',
@@ -174,6 +175,7 @@ describe('npm test', () => {
       'drain-amid-growth',
       'drain',
       'node-lost',
+      'power-cut',
       'wiped-disk',
       'wrong-data',
       'history-lost',
@@ -216,7 +218,17 @@ describe('a contract test', () => {
 });
 
 describe('a machine that lacks something', () => {
-  const all = { linux: true, root: true, go: true, apt: true, nodes: true, micromamba: true, ipv6: true, compiled: [] };
+  const all = {
+    linux: true,
+    root: true,
+    go: true,
+    apt: true,
+    nodes: true,
+    micromamba: true,
+    ipv6: true,
+    loop: true,
+    compiled: [],
+  };
   const tests: readonly ContractTest[] = [
     { file: 'plain', level: 'core', builds: [] },
     { file: 'compiled', level: 'core', builds: ['helm'] },

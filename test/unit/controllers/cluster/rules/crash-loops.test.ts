@@ -29,6 +29,7 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
+import { sized } from '../../../../support/builders/on-volumes.ts';
 import { outdatedVoter, upToDate } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { lintMessages, textOf } from '../../../../support/wording.ts';
@@ -42,7 +43,7 @@ const fatal = (msg: string, error: string): Exit => ({
 });
 const diskFull = fatal('failed to save Raft hard state and entries', 'no space left on device');
 const tornWAL = fatal('failed to repair WAL', 'unexpected EOF');
-const ioError = fatal('failed to open WAL', 'input/output error');
+const otherError = fatal('failed to open WAL', 'permission denied');
 const asked = { limits: { memory: '384Mi' } };
 
 /** A container after a crash: it waits for its restart, does not listen yet, or passes its probes. */
@@ -175,11 +176,21 @@ test.each<[string, Observed, string, string]>([
     'spec.resources.requests.memory',
   ],
   ['the data is in memory', beforeEdit(both(crashed('waits'), inMemory())), 'OOMKilled', '--subresource=resize'],
-  ['the volumes are full', beforeEdit(crashed('waits', { exit: diskFull })), 'full', 'spec.storage.size'],
-  ['full volumes have torn the WAL', beforeEdit(crashed('starts', { exit: tornWAL })), 'space', 'spec.storage.size'],
+  [
+    'the volumes are full',
+    beforeEdit(both(crashed('waits', { exit: diskFull }), sized('8Gi'))),
+    'full',
+    'spec.storage.size',
+  ],
+  [
+    'full volumes have torn the WAL',
+    beforeEdit(both(crashed('starts', { exit: tornWAL }), sized('8Gi'))),
+    'space',
+    'spec.storage.size',
+  ],
   [
     'the cause is unknown',
-    beforeEdit(crashed('starts', { exit: ioError })),
+    beforeEdit(crashed('starts', { exit: otherError })),
     'restarts: 9',
     'logs shop-aaaaa --previous',
   ],
@@ -210,7 +221,7 @@ const statusOf = (o: Observed) => clusterStatusOf(o, planCluster(o));
 
 describe('a full volume', () => {
   test('is still named when later starts fail at the torn WAL', () => {
-    expect(statusOf(withThird(crashed('waits', { exit: tornWAL }))).members?.[2]?.message).toContain('storage.size');
+    expect(statusOf(withThird(crashed('waits', { exit: tornWAL }))).members?.[2]?.message).toContain('full');
   });
 
   test.each([
@@ -220,7 +231,7 @@ describe('a full volume', () => {
   ])('is not blamed when the member has recovered, and later %s', (_, fault) => {
     const verdict = healthRule.decide(withThird(crashed('ready', { exit: diskFull, secondsAgo: 300 }), fault));
     expect(verdict?.reason).toBe('MemberDown');
-    expect(textOf(verdict)).not.toMatch(/storage\.size|no space/);
+    expect(textOf(verdict)).not.toMatch(/storage\.size|full|no space/);
   });
 });
 
@@ -231,7 +242,7 @@ describe('a member that is healthy again', () => {
   test.each([
     ['one OOM kill', { restartCount: 1 }, /OOMKilled.*restarts: 1.*limits\.memory/],
     ['three OOM kills', { restartCount: 3 }, /OOMKilled.*restarts: 3.*limits\.memory/],
-    ['other repeated crashes', { exit: ioError }, /restarts: 3.*--previous/],
+    ['other repeated crashes', { exit: otherError }, /restarts: 3.*--previous/],
   ])('has a warning after %s', (_, crashes, text) => {
     const o = withThird(crashed('ready', crashes));
     expect(warningEvents(o)).toMatchObject([{ reason: 'MemberCrashed', message: expect.stringMatching(text) }]);
@@ -240,7 +251,7 @@ describe('a member that is healthy again', () => {
 
   test.each([
     ['an hour', crashed('ready', { secondsAgo: 3_600 })],
-    ['one other crash', crashed('ready', { exit: ioError, restartCount: 1 })],
+    ['one other crash', crashed('ready', { exit: otherError, restartCount: 1 })],
     ['a full volume', crashed('ready', { exit: diskFull })],
     ['a resize', both(crashed('ready'), pod({ resources: { asked, resized: { at: now, container: 'container-c' } } }))],
   ])('has no warning after %s', (_, is) => {
