@@ -106,7 +106,8 @@ const rootAccessLabel = 'everything, also users and members';
 /** The rows of the users table for the users in `spec.auth`. */
 function specUserRows(cluster: EtcdCluster): readonly AccessRow[] {
   const { auth, tls } = cluster.spec;
-  if (auth === undefined) return [];
+  // Server-side apply leaves null when it empties the section.
+  if (!auth) return [];
   const hasCertificates = tls?.client.requireCertificate !== false;
   const loginOf = (certificate: boolean, password?: object): string =>
     [

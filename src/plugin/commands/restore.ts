@@ -189,7 +189,7 @@ export function restoredClusterManifest(cluster: EtcdCluster, name: string, rest
   const { metadata, status } = cluster;
   const spec = withGrownSize(cluster.spec, status?.grownSize);
   const { service: _, bootstrap: _bootstrap, standby: _standby, deletionProtection: _protection, auth, ...rest } = spec;
-  const same = auth === undefined ? rest : { ...rest, auth: { ...auth, delegations: undefined } };
+  const same = auth ? { ...rest, auth: { ...auth, delegations: undefined } } : rest;
   return {
     apiVersion,
     kind: etcdClusters.kind,

@@ -57,6 +57,13 @@ describe('users', () => {
     expect(accessScreen(clusterWith({}, { requireCertificate: false }), alone)).toMatch(/^_operator .* Password/m);
   });
 
+  test('reads the null that server-side apply leaves in an emptied section as absent', () => {
+    const cluster = { ...clusterWith({}), spec: defaulted({}) };
+    const emptied = { ...cluster, spec: Object({ ...cluster.spec, tls: null, auth: null }) };
+    expect(() => accessScreen(emptied, alone)).not.toThrow();
+    expect(accessScreen(emptied, alone)).toBe(accessScreen(cluster, alone));
+  });
+
   test('says that the table limits nobody while authentication is off', () => {
     expect(accessScreen(clusterWith(shared, { enabled: false }), alone)).toMatch(/^.*not on yet.*ALL RIGHTS/);
   });
