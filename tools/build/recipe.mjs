@@ -41,6 +41,14 @@ export function earlyEtcdRecipe() {
 }
 
 /**
+ * Helm 4, which uses server-side apply. It is only downloaded.
+ * @returns {Recipe}
+ */
+export function helm4Recipe() {
+  return { ...catalog.helm, name: 'helm-4', ...download([`kubernetes-helm=${versions.prebuilt['helm-4']}`]) };
+}
+
+/**
  * A client of etcd that scenarios run. It is only downloaded, so it has no Go module.
  * @param {'vault' | 'traefik'} name
  * @returns {Recipe}

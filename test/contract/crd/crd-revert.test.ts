@@ -168,7 +168,7 @@ describe.each(kinds)('%s', (kind, crd, filledSpecs) => {
 
 type Member = Pick<PodInput, 'spec' | 'settings' | 'version' | 'tls'> & { readonly hashes: object };
 
-test('a spec has the Pod hashes of the previous release when it is stored under these CRDs', async () => {
+test('a spec keeps the Pod hashes of the previous release when it is stored under these CRDs', async () => {
   for (const line of releasedLines('pod-hashes.jsonl', 'd08fb86c')) {
     const { spec: given, settings, version, tls, hashes }: Member = JSON.parse(line);
     const [stored] = await applyAll('EtcdCluster', [given]);
