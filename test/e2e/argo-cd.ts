@@ -91,6 +91,8 @@ async function operationsInGit(run: ScenarioRun): Promise<void> {
   });
 
   await expectSync(run, closed, 'Succeeded');
+  const left = (await api.list(etcdOperations, { namespace })).map(({ metadata }) => metadata.name).join();
+  assertInvariant(left === 'defragment', `after the commit that removes the restart, there are: ${left}`);
   assertInvariant(uidsOf(await memberPods(run, 'etcd')).join() === pods.join(), 'members have restarted');
 }
 

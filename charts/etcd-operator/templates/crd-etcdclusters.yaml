@@ -348,7 +348,7 @@ spec:
                           message: storage.claimAnnotations must have valid Kubernetes names like note or example.com/note
                       x-kubernetes-map-type: atomic
                 inheritedMetadata:
-                  description: Labels and annotations of all objects that the operator creates for this cluster, except PVCs. storage.claimLabels and storage.claimAnnotations are for PVCs. A change restarts no member.
+                  description: Labels and annotations of all objects that the operator creates for this cluster, except PVCs. storage.claimLabels and storage.claimAnnotations are for PVCs. A change restarts no member, and reaches an existing Secret only with its next content.
                   type: object
                   properties:
                     labels:

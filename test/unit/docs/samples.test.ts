@@ -38,3 +38,13 @@ test('each example with authentication has TLS between members', () => {
   expect(withUsers.length).toBeGreaterThan(3);
   expect(withUsers.filter(({ tls }) => tls?.peer?.mode !== 'Require').map(({ page }) => page)).toEqual([]);
 });
+
+test('the GitOps page shows the example for Argo CD as it is, except for the application', () => {
+  const objectsIn = (text: string): readonly Sample[] => parseAllDocuments(text).map((one) => one.toJS());
+  const example = globSync('manifests/argo-cd/example/**/*.yaml').flatMap((file) =>
+    objectsIn(readFileSync(file, 'utf8')),
+  );
+  const shown = blocksOf('docs/gitops.md').flatMap(({ language, text }) => (language === 'yaml' ? objectsIn(text) : []));
+  expect(example.length).toBeGreaterThan(5);
+  expect(shown).toEqual(expect.arrayContaining(example.filter(({ kind }) => kind !== 'Deployment')));
+});
