@@ -1,5 +1,4 @@
 // The real state of a cluster, from the fakes, and whether its status is true.
-import { natureOf } from '../../../src/crd/reasons.ts';
 import { expect } from '@jest/globals';
 import type { EtcdCluster, EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import { quorumSize } from '../../../src/etcd/quorum.ts';
@@ -68,16 +67,12 @@ const findCondition = ({ conditions }: EtcdClusterStatus, type: string) => condi
 const isConditionTrue = (status: EtcdClusterStatus, type: string): boolean =>
   findCondition(status, type)?.status === 'True';
 
-/**
- * Asserts that exactly one of Ready, Reconciling and Stalled is True. Allows none if the spec asks for the state, as
- * then a member can be unhealthy.
- */
+/** Asserts that exactly one of Ready, Reconciling and Stalled is True. */
 function expectHeadline(status: EtcdClusterStatus): void {
   const headlines = ['Ready', 'Reconciling', 'Stalled'].filter((type) => isConditionTrue(status, type));
-  const isOnPurpose = natureOf(status.plan?.reason ?? '') === 'purpose';
   expect({ plan: status.plan?.reason, headlines: headlines.length }).toEqual({
     plan: status.plan?.reason,
-    headlines: isOnPurpose && headlines.length === 0 ? 0 : 1,
+    headlines: 1,
   });
 }
 

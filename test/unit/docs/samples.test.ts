@@ -44,7 +44,9 @@ test('the GitOps page shows the example for Argo CD as it is, except for the app
   const example = globSync('manifests/argo-cd/example/**/*.yaml').flatMap((file) =>
     objectsIn(readFileSync(file, 'utf8')),
   );
-  const shown = blocksOf('docs/gitops.md').flatMap(({ language, text }) => (language === 'yaml' ? objectsIn(text) : []));
+  const shown = blocksOf('docs/gitops.md').flatMap(({ language, text }) =>
+    language === 'yaml' ? objectsIn(text) : [],
+  );
   expect(example.length).toBeGreaterThan(5);
   expect(shown).toEqual(expect.arrayContaining(example.filter(({ kind }) => kind !== 'Deployment')));
 });
