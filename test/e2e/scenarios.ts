@@ -78,9 +78,11 @@ import { historyNodes } from './history-nodes.ts';
 import { checkPerformance } from './check.ts';
 import { usage } from './usage.ts';
 import { disaster } from './disaster.ts';
+import { dnsOutage, stalledDisks } from './hidden-outages.ts';
 import { historyRestore } from './history-restore.ts';
 import { historyTrial } from './history-trial.ts';
 import { history, historyOnVolume } from './history.ts';
+import { loadBalancer } from './load-balancer.ts';
 import { lostCluster } from './lost-cluster.ts';
 import { podAdditions } from './pod-additions.ts';
 import { restricted } from './restricted.ts';
@@ -127,6 +129,7 @@ export const scenarios: readonly Scenario[] = [
   ...bootCheck,
   ...falseAlarms,
   ...degraded,
+  stalledDisks,
   quorumLostAmidUpgrade,
   quorumLostWithUsers,
   quorumLost,
@@ -227,6 +230,7 @@ export const scenarios: readonly Scenario[] = [
   helmUmbrella,
   releaseFiles,
   operatorReplicas,
+  loadBalancer,
   placementSpread,
   placementReplacements,
   placementRequired,
@@ -238,6 +242,7 @@ export const scenarios: readonly Scenario[] = [
   zoneWarning,
   rebalanceWithoutRoom,
   nodeDead,
+  dnsOutage,
   nodeCut,
   drainedAmidGrowth,
   drained,
