@@ -40,7 +40,7 @@ export async function sync(run: ScenarioRun, commit: Commit): Promise<string> {
   const { kubeconfig, namespace } = run;
   const programs = await ensureBinaries(['argo-cd'], (line) => run.logProgress(line));
   const running = promisify(execFile)(programs('argo-cd', 'argo-sync'), { timeout: syncTimeoutMs });
-  const request = { kubeconfig, namespace, application: 'shop', scripts: healthScripts };
+  const request = { kubeconfig, namespace, application: namespace, scripts: healthScripts };
   running.child.stdin?.end(JSON.stringify({ ...request, objects: Object.values(commit) }));
   const { stdout } = await running.catch((error: unknown) => {
     const { killed, stdout: states } = Object(error);
