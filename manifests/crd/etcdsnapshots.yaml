@@ -3,6 +3,8 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: etcdsnapshots.etcdoperator.dev
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
   labels:
     app.kubernetes.io/name: etcd-operator
     app.kubernetes.io/instance: etcd-operator
@@ -439,6 +441,10 @@ spec:
                   required:
                     - destination
                     - manifest
+                claimUID:
+                  type: string
+                  maxLength: 64
+                  description: UID of the PVC that has the snapshot. Absent for object storage, and before operator 0.3.0.
                 size:
                   type: string
                   maxLength: 32

@@ -4,6 +4,7 @@ kind: CustomResourceDefinition
 metadata:
   name: etcdsnapshots.etcdoperator.dev
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     helm.sh/resource-policy: keep
   labels:
     app.kubernetes.io/managed-by: Helm
@@ -441,6 +442,10 @@ spec:
                   required:
                     - destination
                     - manifest
+                claimUID:
+                  type: string
+                  maxLength: 64
+                  description: UID of the PVC that has the snapshot. Absent for object storage, and before operator 0.3.0.
                 size:
                   type: string
                   maxLength: 32

@@ -5,7 +5,8 @@ kind: CustomResourceDefinition
 metadata:
   name: etcdsnapshots.etcdoperator.dev
   annotations:
-    {{- include "etcd-operator.keep" . | nindent 4 }}
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    helm.sh/resource-policy: keep
   labels:
     {{- include "etcd-operator.labels" . | nindent 4 }}
 spec:
@@ -441,6 +442,10 @@ spec:
                   required:
                     - destination
                     - manifest
+                claimUID:
+                  type: string
+                  maxLength: 64
+                  description: UID of the PVC that has the snapshot. Absent for object storage, and before operator 0.3.0.
                 size:
                   type: string
                   maxLength: 32

@@ -1,7 +1,10 @@
 // The status of an operation, from an observation and its plan. By kstatus an operation is Ready when it is complete.
 // Pure.
 import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
-import type { EtcdOperationStatus, OperationResult } from '../../crd/schema/etcdoperation.ts';
+import { healthConditions, pendingHealthOf, stallOf, timeReconcilingMs, type Health } from '../../crd/health.ts';
+import { isRecreatedFromGit } from '../../crd/helpers/gitops.ts';
+import type { EtcdOperationStatus, OperationResult, OperationType } from '../../crd/schema/etcdoperation.ts';
+import type { Condition } from '../../crd/schema/status.ts';
 import { truncate } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -11,28 +14,33 @@ import type { OperationPlan } from './plan.ts';
 import type { OperationProgress } from './progress.ts';
 
 /** Computes the status of an EtcdOperation from an observation and its plan. */
-export const reportOperation = (o: ObservedOperation, plan: OperationPlan): EtcdOperationStatus =>
-  plan.kind === 'over' || plan.kind === 'delete' ? withObservedGeneration(o) : progressStatus(o, plan);
+export function reportOperation(o: ObservedOperation, plan: OperationPlan): EtcdOperationStatus {
+  const status = plan.kind === 'over' || plan.kind === 'delete' ? withObservedGeneration(o) : progressStatus(o, plan);
+  const others = status.conditions?.filter(({ type }) => type !== 'TTLIgnored');
+  return others === undefined ? status : { ...status, conditions: [...others, ...ttlNotices(o)] };
+}
+
+/** The condition TTLIgnored, if the operation has a time to live that does not count. */
+function ttlNotices({ operation, now }: ObservedOperation): readonly Condition[] {
+  if (operation.spec.ttlAfterFinished === undefined || !isRecreatedFromGit(operation)) return [];
+  const message =
+    'The operator keeps this operation beyond ttlAfterFinished: Argo CD or Flux would create it again, and it would run again. To delete it, remove it from Git.';
+  return [buildCondition(operation, now, 'TTLIgnored', { status: 'True', reason: 'ManagedByGitOps', message })];
+}
 
 /**
  * Builds the status of an unfinished or just finished EtcdOperation from its progress: times, result and conditions.
  */
-function progressStatus({ operation, cluster, now }: ObservedOperation, plan: OperationProgress): EtcdOperationStatus {
+function progressStatus(o: ObservedOperation, plan: OperationProgress): EtcdOperationStatus {
+  const { operation, cluster, now } = o;
   const result = resultByKind[plan.kind];
   const isOver = result !== undefined;
   const isWaiting = plan.kind === 'waiting';
   const { reason } = plan;
   const message = truncate(plan.message, 4096);
-  const is = (isSo: boolean, no = reason): ConditionState => ({
-    status: isSo ? 'True' : 'False',
-    reason: isSo ? reason : no,
-    message,
-  });
   const verdicts: Record<string, ConditionState> = {
-    Ready: is(result === 'Succeeded'),
-    Reconciling: is(['waiting', 'inProgress'].includes(plan.kind)),
-    Stalled: is(['stalled', 'refused', 'failed'].includes(plan.kind), 'NotStalled'),
-    Complete: is(isOver),
+    ...healthConditions(operationHealthOf(o, plan), { reason, message }),
+    Complete: { status: isOver ? 'True' : 'False', reason, message },
     ...foreignEndpointWarningIfUnrestricted(destinationOf(operation), cluster),
   };
   return withoutUndefined<EtcdOperationStatus>({
@@ -46,6 +54,20 @@ function progressStatus({ operation, cluster, now }: ObservedOperation, plan: Op
     ...plan.found,
     conditions: Object.entries(verdicts).map(([type, verdict]) => buildCondition(operation, now, type, verdict)),
   });
+}
+
+/** The types that give clients other data. An application in a later sync wave must not start before them. */
+const dataChangingTypes: readonly OperationType[] = ['RecoverQuorum', 'Restore', 'RestoreKeys', 'Switch'];
+
+function operationHealthOf(
+  { operation, cluster, now }: ObservedOperation,
+  { kind, reason }: OperationProgress,
+): Health {
+  if (kind !== 'waiting' && kind !== 'inProgress') return kind === 'succeeded' ? 'ready' : 'stalled';
+  const onPurpose = dataChangingTypes.includes(operation.spec.type) ? 'stalled' : 'deferred';
+  // An operation passes through many waits of its cluster, and only the cluster knows how long each has lasted.
+  if (reason === cluster?.status?.plan?.reason) return stallOf(cluster.status) ?? pendingHealthOf(reason, 0, onPurpose);
+  return pendingHealthOf(reason, timeReconcilingMs(operation.status, reason, now), onPurpose);
 }
 
 /** The store that a Restore operation names in `restore.location`, if any. */

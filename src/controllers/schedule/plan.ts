@@ -10,6 +10,7 @@ import { previousCronTimes, nextCronTime } from '../../values/cron.ts';
 import { durationMs } from '../../values/duration.ts';
 import { isCreatedAfter, isMachineZone, parseTimeMs } from '../../values/time.ts';
 import { restrictionsOf, violationOf } from '../../crd/helpers/destination-policy.ts';
+import { destinationOf, hasLostClaim, nextClaimOf } from './claims.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { scheduledSnapshotName } from './snapshot-of.ts';
 import {
@@ -29,8 +30,8 @@ export type ScheduleStep =
 
 /** What a reconcile decides for an EtcdSnapshotSchedule: its state, its next run, and at most one write. */
 export interface SchedulePlan {
-  /** `failing`: the operator tries again by itself. `stalled`: a person must act. */
-  readonly state: 'ready' | 'failing' | 'stalled';
+  /** `reconciling`: the running snapshot has a problem that usually ends by itself. `stalled`: a person must act. */
+  readonly state: 'ready' | 'reconciling' | 'stalled';
   readonly reason: Reason;
   readonly message: string;
   /** When the next snapshot is due, in milliseconds since the epoch. */
@@ -94,9 +95,10 @@ function specProblemOf({ schedule: { spec } }: ObservedSchedule): string | undef
 /** Plans a schedule that is valid and not suspended: its health, its next run, and the next write. */
 function planActiveSchedule(o: ObservedSchedule): SchedulePlan {
   const { schedule, timeZone = 'UTC' } = o.schedule.spec;
-  const next = nextCronTime(schedule, timeZone, o.now);
+  const replacement = runForNewClaim(o);
+  const next = replacement !== undefined && replacement > o.now ? replacement : nextCronTime(schedule, timeZone, o.now);
   const health = { ...healthOf(o), ...(next === undefined ? {} : { next }) };
-  const due = dueRun(o);
+  const due = replacement === o.now ? replacement : dueRun(o);
   const step = nextStep(o, due);
   if (step !== undefined) return { ...health, step };
   if (due === undefined || activeSnapshotProblem(o) !== undefined) return health;
@@ -155,6 +157,17 @@ function immediateRun(o: ObservedSchedule): number | undefined {
 }
 
 /**
+ * The time of the run that replaces lost snapshots, once, after their PVC was created again: now, or in the next minute
+ * if the name for this one is taken.
+ */
+function runForNewClaim(o: ObservedSchedule): number | undefined {
+  const claim = nextClaimOf(o);
+  if (typeof claim !== 'object' || newestGoodSnapshots(o).good !== undefined) return undefined;
+  if ((lastRun(o) ?? 0) >= claim.createdAt || !o.snapshots.some((each) => hasLostClaim(o, each))) return undefined;
+  return o.snapshots.some((each) => isOfRun(o, each, o.now)) ? o.now - (o.now % minuteMs) + minuteMs : o.now;
+}
+
+/**
  * The first minute from `due` on whose name for a scheduled snapshot is free.
  * A deleted schedule with the same name can have used it, for a snapshot with another spec.
  */
@@ -180,38 +193,42 @@ function lastRun({ now, schedule: { status } }: ObservedSchedule): number | unde
   return last <= now ? last : undefined;
 }
 
-/** Whether a schedule is ready or failing, by its running and its last finished snapshot. */
-function healthOf(o: ObservedSchedule): SchedulePlan {
+/** The state of a schedule, by its destination, its running snapshot, and its last finished one. */
+const healthOf = (o: ObservedSchedule): SchedulePlan =>
+  destinationProblemOf(o) ?? runningProblemOf(o) ?? lastResultOf(o);
+
+/** The problem of the running snapshot. The operator still tries, so its next attempt follows a correction. */
+function runningProblemOf(o: ObservedSchedule): SchedulePlan | undefined {
   const problem = activeSnapshotProblem(o);
-  if (problem !== undefined) {
-    // The operator still tries, so its next attempt follows a correction.
-    const { reason, message } = problem;
-    return { state: 'failing', reason: isReason(reason) ? reason : 'SnapshotFailed', message };
-  }
-  const last = lastFinishedSnapshot(o);
-  if (last?.status?.result !== 'Failed')
-    return {
-      state: 'ready',
-      ...withStandardMessage('Scheduled'),
-      ...missingSnapshotNotice(o),
-      ...missingDestinationNotice(o),
-    };
-  const reason = hasFailedVerification(last) ? 'VerificationFailed' : 'SnapshotFailed';
-  const why = last.status.message ?? reasons[reason].meaning;
-  return { state: 'failing', reason, message: `EtcdSnapshot ${last.metadata?.name ?? ''}: ${why}` };
+  if (problem === undefined) return undefined;
+  const { reason, message, isLasting } = problem;
+  return {
+    state: isLasting ? 'stalled' : 'reconciling',
+    reason: isReason(reason) ? reason : 'SnapshotFailed',
+    message,
+  };
 }
 
-/**
- * A message if the next snapshot has no destination. Otherwise only the next run would tell, and that is often at
- * night.
- */
-const missingDestinationNotice = ({ schedule, cluster }: ObservedSchedule): Partial<SchedulePlan> =>
-  (schedule.spec.template.spec.destination ?? cluster?.spec.backup?.destination) === undefined
-    ? {
-        message:
-          'The next snapshot has no destination. Set `template.spec.destination`, or `backup.destination` in the EtcdCluster.',
-      }
-    : {};
+function lastResultOf(o: ObservedSchedule): SchedulePlan {
+  const last = lastFinishedSnapshot(o);
+  if (last?.status?.result !== 'Failed')
+    return { state: 'ready', ...withStandardMessage('Scheduled'), ...missingSnapshotNotice(o) };
+  const reason = hasFailedVerification(last) ? 'VerificationFailed' : 'SnapshotFailed';
+  const why = last.status.message ?? reasons[reason].meaning;
+  return { state: 'stalled', reason, message: `EtcdSnapshot ${last.metadata?.name ?? ''}: ${why}` };
+}
+
+/** Stalls if the next snapshot has no destination. Otherwise only the next run would tell, and that is often at night. */
+function destinationProblemOf(o: ObservedSchedule): SchedulePlan | undefined {
+  const destination = destinationOf(o);
+  const { claimName = '' } = destination?.volumeClaim ?? {};
+  if (destination !== undefined && nextClaimOf(o) !== 'Gone') return undefined;
+  const message =
+    destination === undefined
+      ? 'The next snapshot has no destination. Set `template.spec.destination`, or `backup.destination` in the EtcdCluster.'
+      : `No snapshot can be stored: the PVC ${claimName} does not exist, or is being deleted. Create it, or correct \`claimName\`.`;
+  return { state: 'stalled', reason: 'NoDestination', message };
+}
 
 /**
  * A message if this cluster has no good snapshot: earlier ones are possibly of another. The cluster's condition
