@@ -30,11 +30,13 @@ type attempt struct {
 	Dialing bool `json:"dialing,omitempty"`
 }
 
-// dialResult is one try to open a TCP connection, with the lookup of the name.
+// dialResult is one try to open a TCP connection: first the lookup of the name, then the connection itself.
 type dialResult struct {
-	Start int64  `json:"start"`
-	End   int64  `json:"end"`
-	Error string `json:"error,omitempty"`
+	Start int64 `json:"start"`
+	// When the lookup ended. Absent: it has failed, or was given up.
+	Resolved int64  `json:"resolved,omitempty"`
+	End      int64  `json:"end"`
+	Error    string `json:"error,omitempty"`
 }
 
 // recorder appends; a line is with the kernel before its client goes on, so a killed writer keeps what it recorded.

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
@@ -163,7 +164,14 @@ func (c *connection) dialTCP(ctx context.Context, address string) (net.Conn, err
 	c.pendingDials.Add(1)
 	defer c.pendingDials.Add(-1)
 	result := dialResult{Start: c.now()}
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	var resolved atomic.Int64
+	// Go calls Control between the lookup and the connection, once for each address that it tries.
+	dialer := net.Dialer{Control: func(string, string, syscall.RawConn) error {
+		resolved.CompareAndSwap(0, c.now())
+		return nil
+	}}
+	conn, err := dialer.DialContext(ctx, "tcp", address)
+	result.Resolved = resolved.Load()
 	result.End = c.now()
 	if err != nil {
 		result.Error = err.Error()

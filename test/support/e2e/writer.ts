@@ -56,9 +56,37 @@ export interface WriteAttempt {
   /** Why it has failed. */
   readonly error?: string | undefined;
   /** The client's tries to open a TCP connection since its last write, also those that gRPC repeats silently. */
-  readonly dials?: readonly { readonly error?: string }[];
+  readonly dials?: readonly Dial[];
   /** Whether a dial was still without an answer at the end. */
   readonly dialing?: boolean;
+}
+
+/** One try to open a TCP connection. Times are nanoseconds since the start of the writer. */
+interface Dial {
+  readonly start: number;
+  /** When the lookup of the name ended. Absent: it has failed, or was given up. */
+  readonly resolved?: number;
+  readonly end: number;
+  readonly error?: string;
+}
+
+/** The lookup or the connection of a dial. */
+export interface DialPhase {
+  readonly ms: number;
+  readonly error?: string | undefined;
+}
+
+/** Splits each dial into its lookup and, if that has succeeded, its connection. */
+export function dialPhases(attempts: readonly WriteAttempt[]): Record<'lookups' | 'connections', DialPhase[]> {
+  const all = attempts.flatMap(({ dials = [] }) => dials);
+  return {
+    lookups: all.map(({ start, resolved, end, error }) =>
+      resolved === undefined ? { ms: (end - start) / 1e6, error } : { ms: (resolved - start) / 1e6 },
+    ),
+    connections: all.flatMap(({ resolved, end, error }) =>
+      resolved === undefined ? [] : [{ ms: (end - resolved) / 1e6, error }],
+    ),
+  };
 }
 
 /**

@@ -1,5 +1,5 @@
 // The clients of the benchmark `release`: four Go clients that keep their connections to the client Service.
-import { startWriter, type WriteAttempt, type Writer } from '../../../test/support/e2e/writer.ts';
+import { dialPhases, startWriter, type WriteAttempt, type Writer } from '../../../test/support/e2e/writer.ts';
 import { clientURL, clusterName } from '../manifests.ts';
 import type { LocalTrial } from '../trial.ts';
 
@@ -19,9 +19,14 @@ export function countErrors(attempts: readonly WriteAttempt[]): ReadonlyMap<stri
   return new Map([...byError].map(([error, { length }]) => [error, length]));
 }
 
-/** Counts the dials that were refused, and those that failed otherwise, such as by a timeout. */
-export function countFailedDials(attempts: readonly WriteAttempt[]): { refused: number; other: number } {
-  const errors = attempts.flatMap(({ dials = [] }) => dials.flatMap(({ error }) => error ?? []));
+/** Counts failed lookups, refused connections, and those that failed otherwise, such as by a timeout. */
+export function countFailedDials(attempts: readonly WriteAttempt[]): Record<'lookups' | 'refused' | 'other', number> {
+  const { lookups, connections } = dialPhases(attempts);
+  const errors = connections.flatMap(({ error }) => error ?? []);
   const refused = errors.filter((error) => error.includes('connection refused')).length;
-  return { refused, other: errors.length - refused };
+  return {
+    lookups: lookups.filter(({ error }) => error !== undefined).length,
+    refused,
+    other: errors.length - refused,
+  };
 }

@@ -24,9 +24,10 @@ export async function measureRollouts(run: ReleaseTrial, count: number): Promise
     const all = await writer.attempts();
     const during = all.filter(({ start, end }) => end >= span.from && start <= span.to);
     const { failedWrites, gapMs } = clientImpact(all, span);
-    const { refused, other } = countFailedDials(during);
+    const { lookups, refused, other } = countFailedDials(during);
     const title = `${count} rollouts, ${kind} connections`;
     run.note(`${title}: refused`, refused, '0');
+    run.note(`${title}: failed lookups`, lookups);
     run.note(`${title}: other failed dials`, other);
     run.note(`${title}: longest gap, ms`, gapMs, '1500');
     run.note(`${title}: failed writes`, failedWrites);

@@ -36,15 +36,17 @@ test.each([
 });
 
 test('a refused dial counts although its write succeeds, and a write without a connection was not in flight', () => {
-  const refused = { error: 'dial tcp 10.0.0.1:2379: connect: connection refused' };
+  const dial = { start: 0, resolved: 1, end: 2 };
+  const refused = { ...dial, error: 'dial tcp 10.0.0.1:2379: connect: connection refused' };
   const attempts = [
-    { failed: false, dials: [refused, {}] },
-    { failed: true, error: 'context deadline exceeded', dials: [refused, { error: 'i/o timeout' }] },
+    { failed: false, dials: [refused, dial] },
+    { failed: true, error: 'context deadline exceeded', dials: [refused, { ...dial, error: 'i/o timeout' }] },
     { failed: true, error: 'context deadline exceeded', dialing: true },
     { failed: true, error: 'read 10.0.0.2:4000: reset' },
-    { failed: true, error: 'read 10.0.0.2:4001: reset', dials: [{}] },
+    { failed: true, error: 'read 10.0.0.2:4001: reset', dials: [dial] },
+    { failed: false, dials: [{ start: 0, end: 2, error: 'lookup etcd-client: i/o timeout' }, dial] },
   ].map((one) => ({ client: 0, start: 0, end: 1, ...one }));
-  expect(countFailedDials(attempts)).toEqual({ refused: 2, other: 1 });
+  expect(countFailedDials(attempts)).toEqual({ lookups: 1, refused: 2, other: 1 });
   expect([...countErrors(attempts)]).toEqual([
     ['without a connection', 2],
     ['in flight with `read ADDRESS: reset`', 2],
