@@ -1,6 +1,7 @@
 // Converts the errors that end the agent into its answer to the operator.
 import { EtcdError, StoreError, type StoreCode, errorMessage } from '../errors.ts';
 import { formatBytes } from '../values/quantity.ts';
+import { policyHint } from './policy-hint.ts';
 import type { AgentAnswer, FailureReason } from './protocol/task.ts';
 
 /** An error that ends the task, with the reason that the operator reports in the status. */
@@ -60,9 +61,10 @@ export function failureAnswer(error: unknown): AgentAnswer {
 function reasonAndMessage(error: unknown): readonly [FailureReason, string] {
   if (error instanceof AgentError) return [error.reason, error.message];
   const cause = errorClause(error);
-  if (error instanceof StoreError) return [reasonByStoreCode[error.code], `The store cannot be used: ${cause}.`];
+  const hint = policyHint(error);
+  if (error instanceof StoreError) return [reasonByStoreCode[error.code], `The store cannot be used${hint}: ${cause}.`];
   // Before the stream begins. Another member possibly can.
-  if (error instanceof EtcdError) return ['MemberChanged', `The member cannot give a snapshot: ${cause}.`];
+  if (error instanceof EtcdError) return ['MemberChanged', `The member cannot give a snapshot${hint}: ${cause}.`];
   return ['SnapshotInterrupted', `The agent failed: ${cause}.`];
 }
 

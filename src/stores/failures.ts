@@ -3,6 +3,7 @@
 import { StoreError, type StoreCode } from '../errors.ts';
 import { truncate } from '../values/sentence.ts';
 import { isProxyError, proxyPasswords } from './proxy.ts';
+import { IdleTimeoutError } from './retry.ts';
 
 /** A backup store client's classification of one of its errors: HTTP status, error name, message and advice. */
 export interface StoreFailure {
@@ -124,6 +125,13 @@ export const connectionProblemOf = (error: unknown): ConnectionProblem | undefin
   causesOf(error)
     .map(({ code }) => connectionProblemByCode.get(code))
     .find((problem) => problem !== undefined);
+
+/** The error codes of Node.js for a connection or a lookup that was rejected, or got no answer. */
+const unansweredCodes: readonly unknown[] = ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT', 'EAI_AGAIN'];
+
+/** Whether a request to a store failed because nobody answered it. */
+export const isUnanswered = (error: unknown): boolean =>
+  causesOf(error, 5).some((cause) => cause instanceof IdleTimeoutError || unansweredCodes.includes(cause.code));
 
 /** The fields that Node.js sets on a network error, such as its code, address and port. */
 interface NodeErrorFields {

@@ -36,7 +36,7 @@ export type RetryRequest = <T>(
 ) => Promise<T>;
 
 /** The error when a request to a backup store makes no progress within its timeout. */
-class IdleTimeoutError extends StoreError {
+export class IdleTimeoutError extends StoreError {
   constructor(milliseconds: number) {
     super('Unreachable', `No answer came for ${Math.round(milliseconds / 1000)} s`);
   }

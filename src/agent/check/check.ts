@@ -13,6 +13,7 @@ import { AuthSession } from '../../etcd/login.ts';
 import { fetchPage } from '../../etcd/member-metrics.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { AgentError } from '../failure.ts';
+import { policyHint } from '../policy-hint.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
 import type { CheckProgressLine, CheckTask, MemberDiskLatency, CheckResult } from '../protocol/check-task.ts';
 import { writeStatisticsOf, p99Between, type WriteTimings } from './statistics.ts';
@@ -94,10 +95,8 @@ async function waitForConnections(
   for (const end = performance.now() + patienceMs; performance.now() < end; await delay(50, undefined, { signal })) {
     if (links.every(isTried) && links.some(({ isOpen }) => isOpen)) return;
   }
-  throw new AgentError(
-    'NoHealthyMember',
-    `The agent reaches no member. ${toEtcdError('The first one', links[0]?.lastError).message}.`,
-  );
+  const error = toEtcdError('The first one', links[0]?.lastError);
+  throw new AgentError('NoHealthyMember', `The agent reaches no member${policyHint(error)}. ${error.message}.`);
 }
 
 /** The numbers of the acknowledged writes that this member lacks. Undefined if the member does not answer. */

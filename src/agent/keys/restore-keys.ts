@@ -15,6 +15,7 @@ import { exponentialDelayMs } from '../../values/backoff.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { recreateFolder } from '../restore/download.ts';
 import { AgentError, errorClause } from '../failure.ts';
+import { policyHint } from '../policy-hint.ts';
 import { collectGarbageAfter } from '../heap.ts';
 import { transientCodes } from '../history/follow/call-retrier.ts';
 import { DiscontinuityError } from '../history/follow/listener.ts';
@@ -59,7 +60,10 @@ export async function runRestoreKeys(task: RestoreKeysTask, tools: RestoreKeysTo
     if (error instanceof DiscontinuityError)
       throw new AgentError('KeysInterrupted', 'Etcd has ended the watch of the agent.');
     if (!isCallError(error)) throw error;
-    throw new AgentError('KeysInterrupted', `A call to etcd has failed: ${errorClause(error)}.`, { cause: error });
+    const hint = policyHint(toEtcdError('restore', error));
+    throw new AgentError('KeysInterrupted', `A call to etcd has failed${hint}: ${errorClause(error)}.`, {
+      cause: error,
+    });
   }
 }
 

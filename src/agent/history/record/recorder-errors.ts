@@ -4,6 +4,7 @@ import { EtcdError, StoreError } from '../../../errors.ts';
 import { truncate } from '../../../values/sentence.ts';
 import { AgentError, errorClause } from '../../failure.ts';
 import { isSourceRefusal } from '../follow/source.ts';
+import { policyHint } from '../../policy-hint.ts';
 import type { HistoryState } from '../../protocol/record-task.ts';
 
 /** The activities of the recorder, by the severity of their failure. What loses writes comes first. */
@@ -77,7 +78,7 @@ const activityDescriptions: Readonly<Record<Activity, string>> = {
 
 /** The status reason and message for a failed activity of the recorder. */
 function describeError(work: Activity, error: unknown): NonNullable<HistoryState['trouble']> {
-  const message = `The recorder cannot ${activityDescriptions[work]}: ${errorClause(error)}.`;
+  const message = `The recorder cannot ${activityDescriptions[work]}${policyHint(error)}: ${errorClause(error)}.`;
   if (error instanceof EtcdError)
     return { reason: isSourceRefusal(error) ? 'SourceRefused' : 'SourceUnreachable', message };
   if (error instanceof AgentError && error.reason === 'InvalidRecipient') return { reason: error.reason, message };
