@@ -1,6 +1,7 @@
 // Parses the arguments of `npm run cluster --`. Pure; cli.ts does what they ask for, tools/help.mjs explains them.
 import type { IPFamily } from './addresses.ts';
 import { defaultName, validateName } from './names.ts';
+import { isProfile, unknownProfileMessage, type Profile } from './profiles.ts';
 
 /** The subcommands of `npm run cluster` that take no arguments. */
 const noArgCommandNames = ['up', 'down', 'status'] as const;
@@ -23,6 +24,7 @@ export type Invocation =
       readonly command: CommandWithoutArgs;
       readonly name: string;
       readonly ipFamily?: IPFamily;
+      readonly profile?: Profile;
     }
   | {
       readonly kind: 'wordy';
@@ -37,18 +39,28 @@ export type Invocation =
 export function parseArguments(argv: readonly string[]): Invocation {
   const before = takeOptions(argv);
   const [command = '', ...others] = before.rest;
-  const { help, name = defaultName, ipFamily, rest } = { ...before, ...takeOptions(others) };
+  const { help, name = defaultName, ipFamily, profile, rest } = { ...before, ...takeOptions(others) };
   if (before.help || help) return { kind: 'help' };
   const mistake = validateName(name);
   if (mistake !== undefined) return { kind: 'mistake', message: mistake };
   const invocation = invocationOf(command, name, rest[0] === '--' ? rest.slice(1) : rest);
-  return ipFamily === undefined ? invocation : withIPFamily(invocation, ipFamily);
+  return withProfile(ipFamily === undefined ? invocation : withUpOption(invocation, '--ipv6', { ipFamily }), profile);
 }
 
-/** Adds the IP family to `up`. With another subcommand, it is a usage error. */
-function withIPFamily(invocation: Invocation, ipFamily: IPFamily): Invocation {
-  if (invocation.kind === 'plain' && invocation.command === 'up') return { ...invocation, ipFamily };
-  return invocation.kind === 'mistake' ? invocation : { kind: 'mistake', message: 'only up takes --ipv6' };
+function withProfile(invocation: Invocation, profile: string | undefined): Invocation {
+  if (profile === undefined) return invocation;
+  if (!isProfile(profile)) return { kind: 'mistake', message: unknownProfileMessage(profile) };
+  return withUpOption(invocation, '--profile', { profile });
+}
+
+/** Adds an option to `up`. With another subcommand, it is a usage error. */
+function withUpOption(
+  invocation: Invocation,
+  flag: string,
+  option: { ipFamily?: IPFamily; profile?: Profile },
+): Invocation {
+  if (invocation.kind === 'plain' && invocation.command === 'up') return { ...invocation, ...option };
+  return invocation.kind === 'mistake' ? invocation : { kind: 'mistake', message: `only up takes ${flag}` };
 }
 
 /** The leading options of `npm run cluster`, and the arguments after them. */
@@ -56,6 +68,7 @@ interface LeadingOptions {
   readonly help: boolean;
   readonly name?: string;
   readonly ipFamily?: IPFamily;
+  readonly profile?: string;
   readonly rest: readonly string[];
 }
 
@@ -63,9 +76,13 @@ interface LeadingOptions {
 function takeOptions([word = '', ...others]: readonly string[]): LeadingOptions {
   if (word === '--help' || word === '-h') return { ...takeOptions(others), help: true };
   if (word === '--ipv6') return { ...takeOptions(others), ipFamily: 'IPv6' };
-  if (word === '--name') return { name: others[0] ?? '', ...takeOptions(others.slice(1)) };
-  if (word.startsWith('--name=')) return { name: word.slice('--name='.length), ...takeOptions(others) };
-  return { help: false, rest: word === '' ? [] : [word, ...others] };
+  const [, key, inline] = /^--(name|profile)(?:=(.*))?$/s.exec(word) ?? [];
+  if (key === undefined) return { help: false, rest: word === '' ? [] : [word, ...others] };
+  return takeValue(key, inline === undefined ? others : [inline, ...others]);
+}
+
+function takeValue(key: string, [value = '', ...others]: readonly string[]): LeadingOptions {
+  return { [key]: value, ...takeOptions(others) };
 }
 
 /** Validates a subcommand of `npm run cluster` and its arguments. Returns the parsed command, or a usage error. */

@@ -5,9 +5,8 @@ import { resolve } from 'node:path';
 
 import { ensureImage, imageNames } from '../build/images.ts';
 import { helpOf } from '../help.mjs';
-import type { IPFamily } from './addresses.ts';
 import { parseArguments, type CommandWithoutArgs, type CommandWithArgs } from './arguments.ts';
-import { attachCluster, startCluster, type Cluster } from './cluster.ts';
+import { attachCluster, startCluster, type Cluster, type ClusterOptions } from './cluster.ts';
 import { endRun, isAlive, readRunRecord, sweepDeadRuns } from './runs.ts';
 import { clusterStatus, formatStatus } from './status.ts';
 
@@ -22,14 +21,14 @@ export async function clusterCommand(argv: readonly string[]): Promise<number> {
       console.error(invocation.message);
       return 2;
     case 'plain':
-      return commandsWithoutArgs[invocation.command](invocation.name, invocation.ipFamily);
+      return commandsWithoutArgs[invocation.command](invocation.name, invocation);
     default:
       return commandsWithArgs[invocation.command](await attachCluster(invocation.name), invocation.args);
   }
 }
 
 /** The handlers of `npm run cluster -- up`, `down` and `status`. */
-const commandsWithoutArgs: Record<CommandWithoutArgs, (name: string, ipFamily?: IPFamily) => Promise<number>> = {
+const commandsWithoutArgs: Record<CommandWithoutArgs, (name: string, options: ClusterOptions) => Promise<number>> = {
   up,
   down,
   status,
@@ -43,8 +42,8 @@ const commandsWithArgs: Record<CommandWithArgs, (cluster: Cluster, text: readonl
 };
 
 /** The subcommand `up`: starts the local Kubernetes cluster, and prints its KUBECONFIG. */
-async function up(name: string, ipFamily?: IPFamily): Promise<number> {
-  const cluster = await startCluster({ name, ipFamily, report: (line) => console.log(line) });
+async function up(name: string, { ipFamily, profile }: ClusterOptions): Promise<number> {
+  const cluster = await startCluster({ name, ipFamily, profile, report: (line) => console.log(line) });
   console.log(`\nexport KUBECONFIG=${cluster.kubeconfig}`);
   return 0;
 }

@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { hasLoopDevices } from '../preflight/machine.mjs';
 import { containerIds, processesOf, sendSignals } from './chaos.ts';
 import { readComponents, type ComponentRecord } from './components.ts';
 import { runInside, type InsideProcess, type RunOptions } from './enter.ts';
@@ -81,10 +82,23 @@ const insideClusterVariable = 'ETCD_OPERATOR_INSIDE_CLUSTER';
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const { name = defaultName, report = () => undefined, ...others } = options;
   checkName(name);
+  if (options.profile === 'cloud') checkCloudProfile(options);
   await startRun({ name, report, ...others });
-  if (options.ipFamily !== undefined && readRunConfig(runFolderOf(name)).ipFamily !== options.ipFamily)
-    throw new Error(`the cluster ${name} runs without ${options.ipFamily}: stop it first, or choose another --name`);
+  const missing = missingOption(options, readRunConfig(runFolderOf(name)));
+  if (missing !== undefined)
+    throw new Error(`the cluster ${name} runs without ${missing}: stop it first, or choose another --name`);
   return attachCluster(name);
+}
+
+function checkCloudProfile({ ipFamily }: ClusterOptions): void {
+  if (ipFamily === 'IPv6') throw new Error('the profile cloud has only IPv4');
+  if (!hasLoopDevices()) throw new Error('the profile cloud needs a kernel with loop devices and XFS');
+}
+
+/** What was asked for, but a cluster that ran before does not have. */
+function missingOption({ ipFamily, profile }: ClusterOptions, running: RunConfig): string | undefined {
+  if (ipFamily !== undefined && running.ipFamily !== ipFamily) return ipFamily;
+  return profile !== undefined && running[profile] === undefined ? `the profile ${profile}` : undefined;
 }
 
 /** Returns a handle on a running local Kubernetes cluster. Throws if it is not running. */

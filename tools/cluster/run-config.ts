@@ -26,6 +26,8 @@ export interface RunConfig {
   readonly images: readonly RunImage[];
   /** The folder in the cache that holds them as containerd wants them. */
   readonly imageStore: string;
+  /** Only with the profile `cloud`: the path of the program that enforces NetworkPolicies. */
+  readonly cloud?: { readonly kubeRouter: string };
 }
 
 /**

@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import type { EtcdBuild } from '../build/catalog.mjs';
 import type { IPFamily } from './addresses.ts';
 import { detectHost, validateRunFolder, prepareHost } from './host.ts';
+import type { Profile } from './profiles.ts';
 import type { KeeperMessage, RunConfig } from './run-config.ts';
 import {
   claimRun,
@@ -36,6 +37,8 @@ export interface StartOptions {
   readonly etcd?: readonly EtcdBuild[];
   /** Default: IPv4, or that of the cluster if it is running. */
   readonly ipFamily?: IPFamily | undefined;
+  /** Default: none, or that of the cluster if it is running. */
+  readonly profile?: Profile | undefined;
 }
 
 /** How long a local cluster may take to become ready. */
@@ -52,7 +55,7 @@ export async function startRun(options: StartOptions): Promise<void> {
     report(`the cluster ${name} is running already`);
     return;
   }
-  const supplies = await ensureArtifacts(options.etcd ?? [], report);
+  const supplies = await ensureArtifacts(options.etcd ?? [], report, options.profile);
   if (!(await claimRun(name))) throw new Error(`the cluster ${name} is just being started by another process`);
   const startedAt = Date.now();
   const { server, port } = await listenOnHost();

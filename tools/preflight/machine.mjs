@@ -9,7 +9,7 @@ import { cacheFolder, checkout } from '../build/catalog.mjs';
 import { buildFolder } from '../build/recipe.mjs';
 import { installPackages } from './apt.mjs';
 import { modulesInstalled } from './modules.mjs';
-import { debianPackages, diskNeeds, isUsableGo, problems } from './needs.mjs';
+import { debianPackagesFor, diskNeeds, isUsableGo, problems } from './needs.mjs';
 import { onPath } from './path.mjs';
 import { Refusal } from './refusal.mjs';
 
@@ -82,7 +82,7 @@ function inspectMachine(needs) {
       diskSpaceOf(goModules ?? join(homedir(), 'go/pkg/mod'), disk.goCaches * 0.2),
       diskSpaceOf(checkout, disk.checkout),
     ],
-    missingPackages: debianPackages.filter(({ programs }) => !programs.every(isThere)),
+    missingPackages: debianPackagesFor(needs).filter(({ programs }) => !programs.every(isThere)),
   };
 }
 

@@ -2,7 +2,7 @@
 // What a command needs of the machine, and what of that is not there: pure, so that every answer is tested.
 // Looking at the machine and changing it is machine.mjs.
 import { goneBenchmarks } from '../bench/gone.mjs';
-import { clusterBuilds, versions } from '../build/catalog.mjs';
+import { cloudBuilds, clusterBuilds, versions } from '../build/catalog.mjs';
 import { needsGo, recipeOf } from '../build/recipe.mjs';
 
 /** @typedef {import('../build/recipe.mjs').Recipe} Recipe */
@@ -41,8 +41,10 @@ export function needsOf(command, args) {
  * @param {readonly string[]} args
  * @returns {typeof clusterBuilds}
  */
-const buildsOf = (command, args) =>
-  command === 'demo' && !args.includes('--quick') ? [...clusterBuilds, 'etcd-3.7'] : clusterBuilds;
+function buildsOf(command, args) {
+  if (command === 'demo' && !args.includes('--quick')) return [...clusterBuilds, 'etcd-3.7'];
+  return /--profile[ =]cloud\b/.test(args.join(' ')) ? [...clusterBuilds, ...cloudBuilds] : clusterBuilds;
+}
 
 /**
  * All benchmarks that are asked for are gone.
@@ -56,11 +58,11 @@ function measuresNothing(args) {
 }
 
 /**
- * The word after `cluster`, skipping `--name NAME`.
+ * The word after `cluster`, skipping `--name NAME` and `--profile PROFILE`.
  * @param {readonly string[]} args
  */
 export function clusterVerb(args) {
-  return args.find((arg, index) => !arg.startsWith('-') && args[index - 1] !== '--name');
+  return args.find((arg, index) => !arg.startsWith('-') && !['--name', '--profile'].includes(args[index - 1] ?? ''));
 }
 
 /**
@@ -99,6 +101,19 @@ export const debianPackages = [
     why: 'Go checks the module proxy with it',
   },
 ];
+
+/** @type {readonly DebianPackage[]} */
+const kubeRouterPackages = [
+  { name: 'iptables', programs: ['iptables', 'iptables-restore'], why: 'kube-router writes its rules with it' },
+  { name: 'ipset', programs: ['ipset'], why: 'kube-router keeps the addresses of Pods in its sets' },
+];
+
+/**
+ * The Debian packages of a local cluster with these programs.
+ * @param {Pick<Needs, 'recipes'>} needs
+ */
+export const debianPackagesFor = ({ recipes }) =>
+  recipes.some(({ name }) => name === 'kube-router') ? [...debianPackages, ...kubeRouterPackages] : debianPackages;
 
 /**
  * A place that something will be written to, on a file system with that much free.

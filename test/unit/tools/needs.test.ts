@@ -6,6 +6,7 @@ import type { Command } from '../../../tools/help.mjs';
 import {
   clusterVerb,
   debianPackages,
+  debianPackagesFor,
   diskNeeds,
   needsOf,
   problems,
@@ -44,6 +45,12 @@ describe('a command needs', () => {
     ['cluster', '', nothing],
   ])('%s %s', (command, args, needs) => {
     expect(needsOf(command, args.split(' '))).toEqual(needs);
+  });
+
+  test('ipset only for the profile cloud', () => {
+    const hasIpset = (line: string) =>
+      debianPackagesFor(needsOf('cluster', line.split(' '))).some(({ name }) => name === 'ipset');
+    expect(['up', 'up --profile=cloud', '--profile cloud up'].map(hasIpset)).toEqual([false, true, true]);
   });
 
   test('the verb of cluster is not the name of the cluster', () => {

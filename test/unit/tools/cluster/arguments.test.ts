@@ -39,6 +39,10 @@ describe('commands', () => {
     expect(parse(line)).toEqual({ kind: 'plain', command: 'up', name: 'six', ipFamily: 'IPv6' });
   });
 
+  test.each(['up --profile cloud', '--profile=cloud up'])('%s', (line) => {
+    expect(parse(line)).toEqual({ kind: 'plain', command: 'up', name: 'default', profile: 'cloud' });
+  });
+
   test('--help', () => {
     expect(parse('--help')).toEqual({ kind: 'help' });
     expect(parse('up --help')).toEqual({ kind: 'help' });
@@ -51,6 +55,8 @@ describe('mistakes are answered with a sentence', () => {
     ['start', 'there is no command "start": use up, down, status, load, kubectl, run'],
     ['up now', 'up takes no further words: now'],
     ['down --ipv6', 'only up takes --ipv6'],
+    ['down --profile cloud', 'only up takes --profile'],
+    ['up --profile', 'there is no profile "": use cloud'],
     ['load', 'load of what? See --help'],
     ['up --name', '"" can\'t be a cluster\'s name: use up to 32 lower case letters, digits and dashes'],
     ['up --name ../x', '"../x" can\'t be a cluster\'s name: use up to 32 lower case letters, digits and dashes'],

@@ -1,0 +1,74 @@
+// Runs the NetworkPolicy controller of kube-router for one node. Its router and its Service proxy are left out.
+package main
+
+import (
+	"fmt"
+	"os"
+	"sync"
+
+	"github.com/cloudnativelabs/kube-router/v2/pkg/controllers/netpol"
+	"github.com/cloudnativelabs/kube-router/v2/pkg/healthcheck"
+	"github.com/cloudnativelabs/kube-router/v2/pkg/options"
+	"github.com/cloudnativelabs/kube-router/v2/pkg/svcip"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/tools/clientcmd"
+)
+
+// The arguments are a kubeconfig, the name of the node, and the IPv4 range of Services.
+func main() {
+	if err := run(os.Args[1], os.Args[2], os.Args[3]); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func run(kubeconfig, node, serviceRange string) error {
+	rest, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+	if err != nil {
+		return err
+	}
+	client := kubernetes.NewForConfigOrDie(rest)
+	factory := informers.NewSharedInformerFactory(client, 0)
+	pods := factory.Core().V1().Pods().Informer()
+	namespaces := factory.Core().V1().Namespaces().Informer()
+	policies := factory.Networking().V1().NetworkPolicies().Informer()
+	factory.Start(nil)
+	factory.WaitForCacheSync(nil)
+
+	config := options.NewKubeRouterConfig()
+	config.EnableIPv4 = true
+	config.HostnameOverride = node
+	ranges, err := svcip.NewValidator(svcip.Config{ClusterIPCIDRs: []string{serviceRange}, EnableIPv4: true})
+	if err != nil {
+		return err
+	}
+	iptables, ipsets, err := netpol.NewIPTablesHandlers(config)
+	if err != nil {
+		return err
+	}
+	controller, err := netpol.NewNetworkPolicyController(
+		client, config, pods, policies, namespaces, new(sync.Mutex), nil, iptables, ipsets, ranges)
+	if err != nil {
+		return err
+	}
+	for informer, handler := range map[cache.SharedIndexInformer]cache.ResourceEventHandler{
+		pods:       controller.PodEventHandler,
+		namespaces: controller.NamespaceEventHandler,
+		policies:   controller.NetworkPolicyEventHandler,
+	} {
+		if _, err := informer.AddEventHandler(handler); err != nil {
+			return err
+		}
+	}
+
+	// The controller blocks until its heartbeat is read.
+	heartbeats := make(chan *healthcheck.ControllerHeartbeat)
+	var running sync.WaitGroup
+	running.Add(1)
+	go controller.Run(heartbeats, nil, &running)
+	for range heartbeats {
+	}
+	return nil
+}
