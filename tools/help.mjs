@@ -62,6 +62,8 @@ Options
   --shard I/N         only part I of N of --all. All parts together are --all
   --only NAME         only tests whose file or name contains NAME, of any level. Can be repeated.
                       An ID, as a failed run prints it, names exactly one: e2e:restore, step:lint
+  --profile cloud     only the scenarios of this profile, or those of --only, on a cluster with
+                      slow Pod starts, volumes with a size, and enforced NetworkPolicies
 ${existing}
 
 ${localClusterNeeds}
@@ -177,6 +179,8 @@ Commands
 
 Options
   --name NAME         name of the cluster, if several run (default: default)
+  --profile cloud     for up: Pods need a minute to start, volumes have a size and a zone, and
+                      NetworkPolicies are enforced. See docs/testing.md
 
 ${localClusterNeeds}
   Only \`up\` needs all of it.

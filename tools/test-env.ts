@@ -44,7 +44,7 @@ export async function startLocalEnv({ keep = false, ...options }: LocalOptions):
     if (wasRunning) for (const build of options.etcd ?? []) await loadImage(cluster, build, report);
     await installOperator({ kubectl: (args, options) => cluster.kubectl(args, options), image, report });
     if (wasRunning) await restartOperator(cluster);
-    return await localEnvOf(cluster, writerImage, keep);
+    return { ...(await localEnvOf(cluster, writerImage, keep)), profile: options.profile };
   } catch (error) {
     report(await operatorDiagnostics(cluster));
     if (!keep) await cluster.stop();

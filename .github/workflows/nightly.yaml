@@ -22,6 +22,15 @@ jobs:
       name: robustness
       command: npm run robustness -- --seed $((10000 + ${{ github.run_number }})) --minutes 30
 
+  # Slow Pod starts, volumes with a size, and enforced NetworkPolicies.
+  cloud:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/as-root.yaml
+    with:
+      name: cloud
+      command: npm test -- --profile cloud
+
   # Jest directly, because `npm run check` ends it after two hours.
   simulation:
     runs-on: ubuntu-24.04

@@ -16,6 +16,7 @@ const quiet: Scenario = {
   ...local,
   name: 'boot-check-quiet',
   level: 'core',
+  causes: { replacements: 1 },
   run: async (run) => {
     await createCompacted(run);
     const victim = await followerOf(run, 'etcd');

@@ -20,6 +20,7 @@ export const changeOfThree: Scenario = {
   name: 'change',
   level: 'core',
   group: 'namespace',
+  causes: { stalls: ['RolloutStalled'] },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const before = await memberPods(run, 'etcd');

@@ -25,6 +25,7 @@ const whileRunning = (name: string, level: Scenario['level'], who: Who): Scenari
   level,
   group: 'namespace',
   onlyLocal: true,
+  causes: { replacements: 1 },
   run: async (run) => {
     const writer = await begin(run);
     const victim = await who(run, 'etcd');

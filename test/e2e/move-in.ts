@@ -24,7 +24,7 @@ import {
   waitForSwitch,
 } from '../support/move-in/steps.ts';
 
-async function move(
+export async function move(
   run: ScenarioRun,
   source: Source,
   createCopy: () => Promise<void>,

@@ -1,5 +1,5 @@
-// The local cluster enforces no NetworkPolicy. So this scenario records the real connections, and evaluates each
-// against the stored policies.
+// Without a profile, the local cluster enforces no NetworkPolicy. So this scenario records the real connections, and
+// evaluates each against the stored policies.
 import { labels } from '../../src/crd/labels.ts';
 import { recordConnections, type RecordedConnection } from '../support/e2e/connections.ts';
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';

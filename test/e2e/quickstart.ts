@@ -20,6 +20,7 @@ export const quickstart: Scenario = {
   name: 'quickstart',
   level: 'core',
   group: 'namespace',
+  causes: { replacements: 1 },
   run: async (run) => {
     await using shell = await shellOf(run);
     await follow(run, shell, (command) => !isInstallation(command));

@@ -13,6 +13,7 @@ export const quorumLost: Scenario = {
   name: 'followers-lost',
   level: 'core',
   group: 'namespace',
+  causes: { stalls: ['QuorumLost'], replacements: 3 },
   run: (run) => recovered(run, { size: 3 }),
 };
 

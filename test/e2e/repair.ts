@@ -13,6 +13,7 @@ export const repair: Scenario = {
   name: 'repair',
   level: 'core',
   group: 'namespace',
+  causes: { replacements: 2 },
   run: async (run) => {
     const { names: before, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
 

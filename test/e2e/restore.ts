@@ -24,6 +24,7 @@ export const restore: Scenario = {
   name: 'restore-beside',
   level: 'core',
   group: 'namespace',
+  causes: { stalls: ['SnapshotNotFound'] },
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
     await createBackupClaim(run);

@@ -15,6 +15,7 @@ import { corrupt } from './corrupt.ts';
 import { correctedSpecs } from './corrected-specs.ts';
 import { create } from './create.ts';
 import { databaseFull, databaseTooSmall } from './database-full.ts';
+import { migrationUnderDefaultDeny, storeInside, storeOutside } from './default-deny.ts';
 import { degraded } from './degraded.ts';
 import { deleted, namespaceDeleted } from './delete.ts';
 import { diskOutages } from './disk-outages.ts';
@@ -32,6 +33,7 @@ import { troubledMoveIn } from './move-in-killed.ts';
 import { moveInRollback } from './move-in-rollback.ts';
 import { moveIn } from './move-in.ts';
 import { networkPolicy } from './network-policy.ts';
+import { newConnections } from './new-connections.ts';
 import { nodeCut } from './node-cut.ts';
 import { nodeDead } from './node-dead.ts';
 import { nodeLost } from './node-lost.ts';
@@ -87,13 +89,14 @@ import { retention } from './retention.ts';
 import { saved, schedule } from './saved.ts';
 import { scale } from './scale.ts';
 import { sideBySide } from './side-by-side.ts';
+import { slowRollout, wrongSpecStops } from './slow-starts.ts';
 import { snapshot, snapshotInS3 } from './snapshot.ts';
 import { standby } from './standby.ts';
 import { tlsRenewed } from './tls-renewed.ts';
 import { snapshotsAfterRotation } from './snapshot-rotation.ts';
 import { storageGrows } from './storage-grows.ts';
 import { walBudget } from './wal-budget.ts';
-import { tlsFromSecret, tlsFromTheStart, tlsLater, tlsOff, tlsRotation, tlsUpgrade } from './tls.ts';
+import { tlsFromSecret, tlsFromTheStart, tlsLater, tlsOff, tlsRotation, tlsShortRotation, tlsUpgrade } from './tls.ts';
 import { twenty } from './twenty.ts';
 import { tenants, tenantsWithPasswords } from './tenants.ts';
 import { tenantsMistakes } from './tenants-mistakes.ts';
@@ -110,6 +113,7 @@ import { zones } from './zones.ts';
 
 export const scenarios: readonly Scenario[] = [
   tlsRotation,
+  tlsShortRotation,
   pluginOperations,
   ...applications,
   twenty,
@@ -153,11 +157,17 @@ export const scenarios: readonly Scenario[] = [
   outOfMemory,
   changeOfFive,
   changeThatFails,
+  wrongSpecStops,
+  slowRollout,
+  newConnections,
   ...troubledVersions,
   restore,
   ...moveIn,
   moveInRollback,
   networkPolicy,
+  storeInside,
+  storeOutside,
+  migrationUnderDefaultDeny,
   ...troubledMoveIn,
   plugin,
   releasedPlugin,
@@ -248,4 +258,15 @@ export const scenarios: readonly Scenario[] = [
   ipv6,
   disaster,
   robustnessScenario(drawSchedule(1, 3)),
+];
+
+/** What `npm test -- --profile cloud` runs, the long ones first. */
+export const cloudScenarios: readonly Scenario[] = [
+  tlsShortRotation,
+  slowRollout,
+  storeOutside,
+  storeInside,
+  migrationUnderDefaultDeny,
+  ...scenarios.filter(({ level }) => level === 'core'),
+  wrongSpecStops,
 ];

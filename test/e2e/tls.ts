@@ -1,14 +1,16 @@
 // TLS under a writer: from the start, switched on and off later, with another CA, and during an upgrade.
 import { annotations } from '../../src/crd/labels.ts';
 import type { EtcdOperation } from '../../src/crd/schema/etcdoperation.ts';
+import { secretKind } from '../../src/kube/objects.ts';
 import { splitPEMCertificates } from '../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../src/pki/issue.ts';
 import type { WatchEvent } from '../support/e2e/api.ts';
 import { checkMembers } from '../support/e2e/check.ts';
+import { setStartDelay } from '../support/e2e/cloud.ts';
 import { applyCluster, waitUntilUnlisted, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
-import { etcdOperations } from '../support/e2e/kinds.ts';
+import { etcdClusters, etcdOperations } from '../support/e2e/kinds.ts';
 import { deletePods, memberPods } from '../support/e2e/members.ts';
 import { createSecret } from '../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
@@ -17,7 +19,7 @@ import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/
 import { loseClaim } from '../support/e2e/volumes.ts';
 import { until, untilWatched } from '../support/e2e/wait.ts';
 import { waitForPartialRollout, v35, v37 } from '../support/e2e/version-changes.ts';
-import { startWriter } from '../support/e2e/writer.ts';
+import { startWriter, type Writer } from '../support/e2e/writer.ts';
 
 const secure = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
 
@@ -155,23 +157,54 @@ export const tlsRotation: Scenario = {
   name: 'ca-replaced',
   level: 'full',
   group: 'namespace',
-  run: async (run) => {
-    await applyCluster(run, 'etcd', { size: 3, tls: secure });
-    await expectModes(run, 'Require Require');
-    const writer = await startWriter(run, 'etcd', { rate: 5 });
-    await askForAuthorities(run);
-    await expectServedThroughout(writer, 3);
-    // A client reads the CAs only when it starts.
-    const restarted = await startWriter(run, 'etcd', { name: 'restarted-writer', rate: 5 });
-    const place = { namespace: run.namespace, name: 'rotate' };
-    const watch = (signal: AbortSignal) => run.api.watch(etcdOperations, place, signal);
-    const isDone = ({ object: { status } }: WatchEvent<EtcdOperation>) =>
-      status?.result === 'Succeeded' ? { is: true } : { seen: status?.message ?? 'no status yet' };
-    await untilWatched('the old CAs to be forgotten', watch, isDone, 2_300);
-    await trustEach(run, 1);
-    await expectServedThroughout(restarted, 3);
-  },
+  run: (run) => rotate(run),
 };
+
+/** Only the first wait has its ten minutes: it counts from a time in the certificate of the new CA. */
+export const tlsShortRotation: Scenario = {
+  name: 'ca-replaced-sooner',
+  level: 'full',
+  group: 'namespace',
+  run: (run) => rotate(run, shortenLastWait),
+};
+
+async function rotate(run: ScenarioRun, meanwhile?: (run: ScenarioRun, writer: Writer) => Promise<void>) {
+  await setStartDelay(run, 0);
+  await applyCluster(run, 'etcd', { size: 3, tls: secure });
+  await expectModes(run, 'Require Require');
+  await setStartDelay(run, 60);
+  const writer = await startWriter(run, 'etcd', { rate: 5 });
+  await askForAuthorities(run);
+  await expectServedThroughout(writer, 3);
+  // A client reads the CAs only when it starts.
+  const restarted = await startWriter(run, 'etcd', { name: 'restarted-writer', rate: 5 });
+  await meanwhile?.(run, restarted);
+  const place = { namespace: run.namespace, name: 'rotate' };
+  const watch = (signal: AbortSignal) => run.api.watch(etcdOperations, place, signal);
+  const isDone = ({ object: { status } }: WatchEvent<EtcdOperation>) =>
+    status?.result === 'Succeeded' ? { is: true } : { seen: status?.message ?? 'no status yet' };
+  await untilWatched('the old CAs to be forgotten', watch, isDone, 2_300);
+  await trustEach(run, 1);
+  await expectServedThroughout(restarted, 3);
+}
+
+/** Dates the certificates of the new CAs back, once kubelets have had the time to deliver them. */
+async function shortenLastWait({ api, namespace }: ScenarioRun, writer: Writer): Promise<void> {
+  await until('the new CAs to issue certificates', async () => {
+    const all = await api.list(secretKind, { namespace });
+    const switched = all.filter(({ metadata }) => metadata.annotations?.[annotations.formerUntil] !== undefined);
+    return switched.length === 2 ? { is: true } : { seen: `${switched.length} of them do` };
+  });
+  // At five writes a second, this is longer than a kubelet needs for a Secret.
+  await writer.waitForWrites(500);
+  const metadata = { annotations: { [annotations.writtenAt]: new Date(Date.now() - hour).toISOString() } };
+  for (const {
+    metadata: { name, annotations: notes },
+  } of await api.list(secretKind, { namespace }))
+    if (notes?.[annotations.writtenAt] !== undefined) await api.patch(secretKind, { namespace, name }, { metadata });
+  // The operator does not watch Secrets.
+  await api.patch(etcdClusters, { namespace, name: 'etcd' }, { metadata: { labels: { certificates: 'backdated' } } });
+}
 
 /** Resolves when all members trust the old and the new CA. */
 async function askForAuthorities(run: ScenarioRun): Promise<void> {

@@ -1,9 +1,10 @@
 // The end-to-end stage: starts the test environments, runs the scenarios in their groups, and reports a line for each
 // and the count.
 import { scenarioAttemptOn } from '../../test/support/e2e/attempt.ts';
-import { createThrottle } from '../../test/support/e2e/throttle.ts';
+import { createStaggeredThrottle, createThrottle } from '../../test/support/e2e/throttle.ts';
 import { namespacedFirst, runScenarios, disruptiveFirst, type ScenarioVerdict } from '../../test/support/e2e/runner.ts';
 import type { IsolationGroup, Scenario } from '../../test/support/e2e/scenario.ts';
+import { scaleDeadlines } from '../../test/support/e2e/wait.ts';
 import { etcdBuilds } from '../build/catalog.mjs';
 import type { IPFamily } from '../cluster/addresses.ts';
 import { openExistingEnv, startLocalEnv } from '../test-env.ts';
@@ -20,10 +21,13 @@ type ChosenScenarios = Pick<TestSelection, 'scenarios' | 'builds'>;
 /** Scenarios that share their clusters. */
 type Batch = ChosenScenarios & { readonly ipFamily: IPFamily };
 
+const cloudDeadlineFactor = 2;
+
 /** Runs the chosen scenarios. One that could not start counts as failed. */
 export async function runE2e(options: TestOptions, choice: ChosenScenarios, log: Report): Promise<StepResult> {
   const verdicts: ScenarioVerdict[] = [];
   const problems: string[] = [];
+  if (options.profile === 'cloud') scaleDeadlines(cloudDeadlineFactor);
   for (const [ipFamily, scenarios] of byIPFamily(choice.scenarios)) {
     const batch = { builds: choice.builds, scenarios, ipFamily };
     await runOnClusters(options, batch, verdicts, log).catch((error: unknown) => problems.push(formatError(error)));
@@ -71,7 +75,10 @@ async function runOnClusters(
   await using envs = new AsyncDisposableStack();
   const running: Promise<unknown>[] = [];
   const waiting = [...batch.scenarios];
-  const turn = createThrottle();
+  const pace =
+    options.profile === 'cloud'
+      ? { turn: createStaggeredThrottle(), namespacedAtOnce: waiting.length }
+      : { turn: createThrottle() };
   const onVerdict = (verdict: ScenarioVerdict) => {
     verdicts.push(verdict);
     log(formatVerdict(verdict));
@@ -80,7 +87,7 @@ async function runOnClusters(
     for (const [index, order] of groupOrdersFor(options, batch.scenarios).entries()) {
       const env = envs.use(await envFor(options, batch, index + 1, log));
       const attempt = scenarioAttemptOn(env, (scenario, details) => log(`       ${scenario}: ${details}`));
-      running.push(runScenarios({ waiting, order, turn, attempt, onVerdict }));
+      running.push(runScenarios({ waiting, order, ...pace, attempt, onVerdict }));
     }
   } finally {
     // What runs is not to lose its environment because another could not be had.
@@ -89,10 +96,10 @@ async function runOnClusters(
 }
 
 /** Sets up one environment for end-to-end scenarios: a new local cluster, or the existing cluster with `--existing`. */
-function envFor({ existing }: TestOptions, { builds, ipFamily }: Batch, number: number, log: Report) {
+function envFor({ existing, profile }: TestOptions, { builds, ipFamily }: Batch, number: number, log: Report) {
   const etcd = etcdBuilds.filter((name) => builds.includes(name));
   return existing === undefined
-    ? startLocalEnv({ name: `test-${process.pid}-${number}`, report: log, etcd, ipFamily })
+    ? startLocalEnv({ name: `test-${process.pid}-${number}`, report: log, etcd, ipFamily, profile })
     : openExistingEnv(existing, log);
 }
 

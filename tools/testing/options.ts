@@ -1,6 +1,7 @@
 // The options of `npm test`.
 import { parseArgs } from 'node:util';
 import { shellQuote } from '../../src/values/shell-word.ts';
+import { isProfile, unknownProfileMessage, type Profile } from '../cluster/profiles.ts';
 import { existingImages, existingOptions, type ExistingClusterImages } from '../existing-images.ts';
 
 /** The parsed command line of `npm test`. */
@@ -13,6 +14,8 @@ export interface TestOptions {
   readonly extended?: boolean | undefined;
   /** Those of every level. */
   readonly all?: boolean | undefined;
+  /** Only scenarios, on a local cluster with this profile. */
+  readonly profile?: Profile | undefined;
   /** Given: the cluster of the KUBECONFIG at hand, with images that it can pull. */
   readonly existing?: ExistingClusterImages | undefined;
 }
@@ -23,6 +26,7 @@ const options = {
   shard: { type: 'string' },
   extended: { type: 'boolean' },
   all: { type: 'boolean' },
+  profile: { type: 'string' },
   ...existingOptions,
 } as const;
 
@@ -34,7 +38,23 @@ export function parseTestOptions(args: readonly string[]): TestOptions {
   const shard = values.shard === undefined ? undefined : parseShard(values.shard);
   if (shard && only) throw new Error('Give only one of --shard and --only');
   const all = shard === undefined ? values.all : true;
-  return { only, shard, extended: values.extended, all, existing: existingImages(values) };
+  return {
+    only,
+    shard,
+    extended: values.extended,
+    all,
+    existing: existingImages(values),
+    profile: parseProfile(values),
+  };
+}
+
+function parseProfile(values: { readonly profile?: string }): Profile | undefined {
+  const { profile } = values;
+  if (profile === undefined) return undefined;
+  if (!isProfile(profile)) throw new Error(unknownProfileMessage(profile));
+  const other = ['shard', 'extended', 'all', 'existing'].find((name) => name in values);
+  if (other !== undefined) throw new Error(`Give only one of --profile and --${other}`);
+  return profile;
 }
 
 function parseShard(text: string): TestOptions['shard'] {
@@ -44,8 +64,9 @@ function parseShard(text: string): TestOptions['shard'] {
 }
 
 /** The command that runs only these tests again, as strictly and on the same kind of cluster. */
-export function rerunCommand({ all, extended, existing }: TestOptions, tests: readonly string[]): string {
+export function rerunCommand({ all, extended, existing, profile }: TestOptions, tests: readonly string[]): string {
   const flags = Object.entries({ all, extended, existing }).flatMap(([name, value]) => (value ? [`--${name}`] : []));
+  if (profile !== undefined) flags.push('--profile', profile);
   const images = (['operator', 'writer', 'etcd'] as const).flatMap((name) => {
     const image = existing?.[name];
     return image === undefined ? [] : [`--${name}-image`, shellQuote(image)];

@@ -1,7 +1,7 @@
 // Which tests a run takes, and what they need of the machine.
-import { scenarios } from '../../test/e2e/scenarios.ts';
+import { cloudScenarios, scenarios } from '../../test/e2e/scenarios.ts';
 import type { Scenario } from '../../test/support/e2e/scenario.ts';
-import { buildNames, clusterBuilds, type BuildName } from '../build/catalog.mjs';
+import { buildNames, cloudBuilds, clusterBuilds, type BuildName } from '../build/catalog.mjs';
 import { chosenKubernetes, kubernetesVersions, minorOf } from '../build/kubernetes.mjs';
 import { checkSteps } from './check.ts';
 import type { ContractTest } from './contract.ts';
@@ -37,10 +37,10 @@ export function selectTests(
   machine?: Capabilities,
 ): TestSelection {
   const { existing, only = [] } = options;
-  const taken = takeTests(options, listTests(options, tests));
+  const taken = takeTests(options, options.profile === 'cloud' ? listCloudTests() : listTests(options, tests));
   const foundFiles = tests.filter(({ file }) => taken.some(({ name }) => name === file));
   const namesIn = (stage: string) => taken.filter((test) => test.stage === stage).map(({ name }) => name);
-  const found = scenarios.filter(({ name }) => namesIn('e2e').includes(name));
+  const found = scenariosFor(options).filter(({ name }) => namesIn('e2e').includes(name));
   const notRun = existing === undefined ? [] : needingNodes(foundFiles, found);
   const skipped = machine === undefined ? [] : skippedOn(machine, foundFiles, existing === undefined ? found : []);
   const runs = (name: string): boolean => !notRun.includes(name) && !skipped.some((each) => each.name === name);
@@ -66,6 +66,20 @@ export function selectTests(
     unmatched: only.filter((each) => !taken.some((test) => matches(each, test))),
   };
 }
+
+/** All scenarios, in the order of their start. With the profile, its own come first, and all have its needs. */
+function scenariosFor({ profile }: TestOptions): readonly Scenario[] {
+  if (profile === undefined) return scenarios;
+  return [...new Set([...cloudScenarios, ...scenarios])].map(({ builds = [], needs = [], ...scenario }) => ({
+    ...scenario,
+    builds: [...builds, ...cloudBuilds],
+    needs: [...needs, 'loop'],
+  }));
+}
+
+/** The tests that a run with the profile can take: only scenarios. Without `--only`, it takes the level `core`. */
+const listCloudTests = (): readonly ListedTest[] =>
+  scenarios.map((each) => ({ stage: 'e2e', name: each.name, level: cloudScenarios.includes(each) ? 'core' : 'full' }));
 
 /** All tests, also those that this machine skips. The longest are neighbors: unit tests, mutants, other versions. */
 function listTests(options: TestOptions, tests: readonly ContractTest[]): readonly ListedTest[] {

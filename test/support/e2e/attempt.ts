@@ -3,13 +3,13 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { saveDiagnostics } from './diagnostics.ts';
-import { conditionOf } from './etcdcluster.ts';
+import { watchDisruptions } from './disruptions.ts';
 import { DeadlineMissed } from './failures.ts';
-import { watchEachObject, watchIdentities } from './identities.ts';
-import { etcdClusters } from './kinds.ts';
+import { watchIdentities } from './identities.ts';
 import { createNamespace, removeNamespace } from './namespace.ts';
 import { mostSevereError, type Attempt, type AttemptOutcome } from './runner.ts';
 import type { TestEnv, Scenario, ScenarioRun } from './scenario.ts';
+import { scaled } from './wait.ts';
 
 /** A function that saves the diagnostics of a failed scenario under this name, and resolves to their location. */
 type SaveDiagnostics = (run: ScenarioRun, name: string, error: unknown) => Promise<string>;
@@ -45,32 +45,17 @@ export function scenarioAttemptOn(
       logProgress: (line) => log(scenario.name, line),
       atEnd: (check) => checks.unshift(check),
     };
-    const stalls = watchStalls(run);
+    const { stalls } = watchDisruptions(run, scenario.causes);
     const errors = await runWithFinalChecks(
-      () => runWithDeadline(scenario, run, scenario.timeoutSeconds ?? seconds),
+      () => runWithDeadline(scenario, run, scaled(scenario.timeoutSeconds ?? seconds)),
       checks,
     );
     return {
-      ...(stalls.size > 0 && { stalled: [...stalls].join(', ') }),
+      ...(stalls.size > 0 && { stalled: [...stalls.keys()].join(', ') }),
       ...(await outcomeOfErrors(scenario, run, errors, save)),
       ...(await cleanUp(run, scenario, save)),
     };
   };
-}
-
-/** Collects each cluster that is `Stalled` at some time before the scenario's end, with the reason. */
-function watchStalls(run: ScenarioRun): ReadonlySet<string> {
-  const stalls = new Set<string>();
-  const ended = new AbortController();
-  const watching = watchEachObject(run, etcdClusters, ended.signal, (cluster) => {
-    const stalled = conditionOf(cluster, 'Stalled');
-    if (stalled?.status === 'True') stalls.add(`${cluster.metadata.name} (${stalled.reason})`);
-  });
-  run.atEnd(() => {
-    ended.abort();
-    return watching;
-  });
-  return stalls;
 }
 
 /** Runs a scenario and then all its final checks, even after a failure, and returns all errors. */

@@ -55,6 +55,8 @@ export interface RunOptions {
   readonly waiting: Scenario[];
   readonly order: readonly IsolationGroup[];
   readonly turn: AcquireSlot;
+  /** How many scenarios of the group `namespace` can run at the same time, if not the default. */
+  readonly namespacedAtOnce?: number;
   readonly attempt: Attempt;
   readonly onVerdict: (verdict: ScenarioVerdict) => void;
 }
@@ -67,6 +69,7 @@ export async function runScenarios({
   waiting,
   order,
   turn,
+  namespacedAtOnce = groupConcurrency.namespace,
   attempt,
   onVerdict,
 }: RunOptions): Promise<ScenarioVerdict[]> {
@@ -82,7 +85,8 @@ export async function runScenarios({
     }
   };
   for (const group of order) {
-    await Promise.all(Array.from({ length: groupConcurrency[group] }, () => runGroup(group)));
+    const length = group === 'namespace' ? namespacedAtOnce : groupConcurrency[group];
+    await Promise.all(Array.from({ length }, () => runGroup(group)));
     stopped = undefined;
   }
   return verdicts;

@@ -2,7 +2,11 @@
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
 import { joinHostPort } from '../../../src/values/server-name.ts';
+import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { ensureImage, imageReference } from '../../../tools/build/images.ts';
+import { testPodLabel } from '../../../tools/cluster/cloud/slow-starts.ts';
+import { runFolder } from '../../../tools/cluster/layout.ts';
+import { assertInvariant } from './failures.ts';
 import { podKind } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
@@ -31,16 +35,7 @@ export async function startS3({ api, namespace, local }: ScenarioRun, node?: str
   await local?.loadImage(archive);
   const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
   const volumeMounts = [{ name: 'data', mountPath: '/data' }];
-  const args = [
-    '--access',
-    s3Credentials.accessKeyID,
-    '--secret',
-    s3Credentials.secretAccessKey,
-    '--port',
-    ':7070',
-    'posix',
-    '/data',
-  ];
+  const args = serverArguments(':7070', '/data');
   const bucket = {
     name: 'bucket',
     image: await imageReference('busybox'),
@@ -62,20 +57,46 @@ export async function startS3({ api, namespace, local }: ScenarioRun, node?: str
     terminationGracePeriodSeconds: 1,
     volumes: [{ name: 'data', emptyDir: {} }],
   };
-  await api.create(podKind, { metadata: { name: 's3', namespace }, spec });
+  await api.create(podKind, { metadata: { name: 's3', namespace, labels: { [testPodLabel]: 's3' } }, spec });
   const ip = await until('an address of the S3 server', async () => {
     const { status } = await api.get(podKind, { namespace, name: 's3' });
     const isReady = status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True');
     return isReady === true && status?.podIP !== undefined ? { is: status.podIP } : { seen: status?.phase ?? '' };
   });
-  const s3 = {
-    bucket: 'backups',
-    endpoint: `http://${joinHostPort(ip, 7070)}`,
-    pathStyle: true,
-    credentialsSecret: 'keys',
-  };
-  return { type: 'S3', s3 };
+  return destinationAt(joinHostPort(ip, 7070));
 }
+
+/** An address for documentation, which no private range has. It exists only in the network of the local cluster. */
+const externalAddress = '203.0.113.10';
+
+/** Starts an S3 server outside of Kubernetes, at the port of a cloud's store but without TLS. */
+export async function startExternalS3(run: ScenarioRun): Promise<Destination> {
+  const { local, namespace } = run;
+  assertInvariant(local !== undefined, 'the network is not ours');
+  const program = (await ensureBinaries(['versitygw'], () => undefined))('versitygw', 'versitygw');
+  const folder = `${runFolder}/${namespace}`;
+  const address = `${externalAddress}:443`;
+  const script = `mkdir -p ${folder}/backups && ip address replace ${externalAddress}/32 dev lo && exec "$0" "$@"`;
+  const server = local.run(['sh', '-c', script, program, ...serverArguments(address, folder)], { stdio: 'ignore' });
+  run.atEnd(async () => {
+    server.kill('SIGKILL');
+    await server.exited;
+  });
+  return destinationAt(address);
+}
+
+const serverArguments = (address: string, folder: string): string[] => [
+  `--access=${s3Credentials.accessKeyID}`,
+  `--secret=${s3Credentials.secretAccessKey}`,
+  `--port=${address}`,
+  'posix',
+  folder,
+];
+
+const destinationAt = (address: string): Destination => ({
+  type: 'S3',
+  s3: { bucket: 'backups', endpoint: `http://${address}`, pathStyle: true, credentialsSecret: 'keys' },
+});
 
 /** The names of the objects in one folder of the bucket, as the disk of the server has them. */
 export async function listStoredObjects(run: ScenarioRun, folder: string): Promise<readonly string[]> {

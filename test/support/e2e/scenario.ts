@@ -1,6 +1,7 @@
 // What a scenario is, and what it is given to work with.
 import type { BuildName } from '../../../tools/build/catalog.mjs';
 import type { Cluster } from '../../../tools/cluster/cluster.ts';
+import type { Profile } from '../../../tools/cluster/profiles.ts';
 import type { Requirement } from '../../../tools/testing/requirements.ts';
 import type { Api } from './api.ts';
 
@@ -38,9 +39,18 @@ export interface Scenario {
   readonly group: IsolationGroup;
   /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;
+  /** What its faults and requests cause. With the profile `cloud`, any other stall or new member fails it. */
+  readonly causes?: ExpectedDisruptions;
   /** Builds what only this scenario needs, before anything waits with a deadline. */
   readonly prepare?: (report: (line: string) => void) => Promise<unknown>;
   run(run: ScenarioRun): Promise<void>;
+}
+
+export interface ExpectedDisruptions {
+  /** Reasons of the condition `Stalled`. */
+  readonly stalls?: readonly string[];
+  /** How many members are replaced. */
+  readonly replacements?: number;
 }
 
 /** The Kubernetes cluster that end-to-end scenarios run on, with its API client and kubectl. */
@@ -52,6 +62,7 @@ export interface TestEnv {
   readonly writerImage: string;
   /** Absent on a cluster that is not ours. */
   readonly local?: Cluster;
+  readonly profile?: Profile | undefined;
 }
 
 /** One run of one scenario: a namespace of its own, gone with everything in it when the run ends. */

@@ -45,6 +45,16 @@ export function createThrottle(
   };
 }
 
+const staggerMs = 8000;
+const maxWaitingWeightPerCore = 8;
+
+/**
+ * A throttle for scenarios that mostly wait for Pods. They start a few seconds apart, so that their Pods do not all
+ * start at once. Idle time says nothing here: the load of a scenario comes a minute after its start.
+ */
+export const createStaggeredThrottle = (): AcquireSlot =>
+  createThrottle(() => sleep(staggerMs, true), maxWaitingWeightPerCore * cpus().length);
+
 /**
  * Whether the CPUs are idle enough for another scenario. Measures for a few seconds, so that the load of the last one
  * started shows.

@@ -16,6 +16,16 @@ const pollIntervalMs = 400;
 /** The pause between checks of an invariant. Short, because a violation may last only a moment. */
 const fastPollIntervalMs = 200;
 
+let deadlineFactor = 1;
+
+/** Multiplies the deadlines of all waits of this process, and their pauses between polls, for a slow platform. */
+export function scaleDeadlines(factor: number): void {
+  deadlineFactor = factor;
+}
+
+/** A deadline or a pause, on the platform of this process. */
+export const scaled = (time: number): number => time * deadlineFactor;
+
 /**
  * The result of one poll: `is` with a value if the awaited state is reached, else `seen` with a description of the
  * current state.
@@ -30,12 +40,12 @@ export async function until<T>(
   look: () => Promise<Observation<T>>,
   seconds: number = waitTimeoutSeconds,
 ): Promise<T> {
-  const deadline = Date.now() + seconds * 1000;
+  const deadline = Date.now() + scaled(seconds) * 1000;
   for (;;) {
     const sight = await look().catch(observationOfError);
     if ('is' in sight) return sight.is;
     if (Date.now() > deadline) throw deadlineError(what, seconds, sight);
-    await sleep(pollIntervalMs);
+    await sleep(scaled(pollIntervalMs));
   }
 }
 
@@ -46,7 +56,7 @@ export async function untilWatched<T, E>(
   look: (event: E) => Observation<T>,
   seconds: number = waitTimeoutSeconds,
 ): Promise<T> {
-  const late = AbortSignal.timeout(seconds * 1000);
+  const late = AbortSignal.timeout(scaled(seconds) * 1000);
   let sight: Observation<T> = { seen: 'nothing' };
   while (!late.aborted) {
     try {
@@ -117,7 +127,7 @@ async function pollInvariant(
 
 /** The `DeadlineMissed` error for a wait that timed out, with what was last seen. */
 function deadlineError(what: string, seconds: number, { seen }: { seen: string }): DeadlineMissed {
-  return new DeadlineMissed(`waited ${seconds} s for ${what}; last seen: ${seen}`);
+  return new DeadlineMissed(`waited ${scaled(seconds)} s for ${what}; last seen: ${seen}`);
 }
 
 /** Turns an error of a poll into a "not yet" observation with its message. Rethrows an `InvariantViolation`. */

@@ -11,7 +11,7 @@ import { DeadlineMissed, InvariantViolation, assertInvariant } from '../e2e/fail
 import { etcdClusters, etcdOperations } from '../e2e/kinds.ts';
 import { memberURLs, secureMemberURLs } from '../e2e/members.ts';
 import type { ScenarioRun } from '../e2e/scenario.ts';
-import { until } from '../e2e/wait.ts';
+import { scaled, until } from '../e2e/wait.ts';
 import { expectNoOutage, startWriter, type Writer } from '../e2e/writer.ts';
 import type { Source } from './source.ts';
 
@@ -79,7 +79,7 @@ export async function untilMigration(
     const cluster = await getCluster(scenarioRun, standbyName);
     const state = stateOf(cluster);
     if (isThere(cluster)) return { is: true };
-    if (states.has(state)) return Date.now() - since > stallTimeoutMs ? { is: false } : { seen: state };
+    if (states.has(state)) return Date.now() - since > scaled(stallTimeoutMs) ? { is: false } : { seen: state };
     scenarioRun.logProgress(`${state}: ${cluster.status?.plan?.message}`);
     await meanwhile?.(cluster);
     states.add(state);

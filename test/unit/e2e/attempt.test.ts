@@ -32,6 +32,7 @@ describe('a run', () => {
   ])('whose cluster had Stalled %j reports %s', async (states, stalled) => {
     const clusters = states.map((status) => ({
       metadata: { name: 'etcd' },
+      spec: { size: 3 },
       status: { conditions: [{ type: 'Stalled', status, reason: 'Bug' }] },
     }));
     expect((await attempt(() => undefined, 5, watchOf(clusters))).outcome).toEqual({ stalled });

@@ -78,6 +78,7 @@ test.each([
   ['check', /^npm test$/m],
   ['nightly', /^npm test -- --all --shard /m],
   ['nightly', /kind create cluster/],
+  ['nightly', /^npm test -- --profile cloud$/m],
   ['nightly', /^WORLDS=all /m],
   ['nightly', /^npm run robustness -- --seed .*run_number/m],
 ])('the workflow %s runs %s', (name, command) => {

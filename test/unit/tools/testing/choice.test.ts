@@ -5,7 +5,7 @@ import { selectTests, otherKubernetesVersions } from '../../../../tools/testing/
 import { contractTests, parseTestTags, type ContractTest } from '../../../../tools/testing/contract.ts';
 import { parseTestOptions } from '../../../../tools/testing/options.ts';
 import { formatSkipped } from '../../../../tools/testing/requirements.ts';
-import { scenarios } from '../../../e2e/scenarios.ts';
+import { cloudScenarios, scenarios } from '../../../e2e/scenarios.ts';
 
 const existing = { operator: 'r/o:1', writer: 'r/w:1' };
 const contract: readonly ContractTest[] = [
@@ -54,6 +54,17 @@ describe('npm test', () => {
     const { files, scenarios: chosen } = selectTests(parseTestOptions(['--extended']), tests);
     expect(files).toEqual(tests.filter(({ level }) => level !== 'full').map(({ file }) => file));
     expect(chosen).toEqual(scenarios.filter(({ level }) => level !== 'full'));
+  });
+
+  test('takes only the scenarios of the profile cloud, in its order, and builds kube-router only for it', () => {
+    const { steps, files, scenarios: chosen, builds } = selectTests({ profile: 'cloud' }, contract);
+    expect([steps, files, namesOf(chosen)]).toEqual([[], [], namesOf(cloudScenarios)]);
+    expect(builds).toContain('kube-router');
+    expect(selectTests({ all: true }, contract).builds).not.toContain('kube-router');
+  });
+
+  test('takes any scenario by its name with the profile cloud', () => {
+    expect(namesOf(selectTests({ profile: 'cloud', only: ['e2e:paused'] }, contract).scenarios)).toEqual(['paused']);
   });
 
   test('takes everything with --all', () => {

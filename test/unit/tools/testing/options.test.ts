@@ -1,6 +1,6 @@
 // The options of `npm test`.
 import { describe, expect, test } from '@jest/globals';
-import { parseTestOptions } from '../../../../tools/testing/options.ts';
+import { parseTestOptions, rerunCommand } from '../../../../tools/testing/options.ts';
 
 describe('npm test', () => {
   test('without options takes a local cluster of its own', () => {
@@ -35,6 +35,16 @@ describe('npm test', () => {
   test('takes a shard only of all tests', () => {
     expect(parseTestOptions(['--shard', '2/3'])).toEqual({ all: true, shard: { index: 2, count: 3 } });
     expect(() => parseTestOptions(['--shard', '2/3', '--only', 'tls'])).toThrow('only one of');
+  });
+
+  test('repeats the failures of a profile with that profile', () => {
+    const options = parseTestOptions(['--profile', 'cloud']);
+    expect(rerunCommand(options, ['e2e:repair'])).toBe('npm test -- --profile cloud --only e2e:repair');
+  });
+
+  test('refuses an unknown profile, and a profile together with a level', () => {
+    expect(() => parseTestOptions(['--profile', 'edge'])).toThrow('there is no profile "edge"');
+    expect(() => parseTestOptions(['--profile', 'cloud', '--all'])).toThrow('only one of --profile and --all');
   });
 
   test('refuses what it does not know', () => {
