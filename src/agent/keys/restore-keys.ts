@@ -4,7 +4,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { KeyRestoreOutcome } from '../../crd/schema/keys.ts';
-import { EtcdError } from '../../errors.ts';
+import { EtcdError, type EtcdCode } from '../../errors.ts';
 import type { MemberCall } from '../../etcd/call.ts';
 import type { ClientIdentity } from '../../etcd/credentials.ts';
 import { fromHex } from '../../etcd/endpoint.ts';
@@ -84,11 +84,12 @@ async function restoreWithRetries(
   context: Omit<KeyRestoreContext, 'connection'>,
 ): Promise<KeyRestoreOutcome> {
   for (let retries = 0; ; retries += 1) {
-    let retriedCodes = transientCodes;
+    // A network plugin can reject the connections of a new Pod, until it has applied the NetworkPolicies to it.
+    let retriedCodes: readonly EtcdCode[] = [...transientCodes, 'ConnectionRefused'];
     try {
       using connection = await source.connect();
       // A Service or a proxy can lead a later call to another member. The next connection is a direct one.
-      retriedCodes = [...transientCodes, 'WrongMember'];
+      retriedCodes = [...retriedCodes, 'WrongMember'];
       return await new KeyRestorer({ ...context, connection }).run();
     } catch (error) {
       const isTransient = isCallError(error) && retriedCodes.includes(toEtcdError('restore', error).code);

@@ -163,6 +163,22 @@ export function keysContract(minor: Minor): void {
       expect(Object.keys(await valuesOf(recording, '/restart/'))).toHaveLength(200);
     });
 
+    test('an agent whose first connection is refused tries again', async () => {
+      const task = await deleted('/refused/', 3);
+      await recording.env.quit(recording.first);
+      let start: Promise<unknown> | undefined;
+      // The agent reads its endpoints right before it connects.
+      const endpoints = Object.assign([...task.endpoints], {
+        *[Symbol.iterator]() {
+          start ??= recording.startMembers();
+          yield* task.endpoints;
+        },
+      });
+      const outcome = await compareKeys(recording, { ...task, endpoints }).catch(String);
+      await start;
+      expect(outcome).toMatchObject({ missing: { count: 3 } });
+    });
+
     test('a key gets its lease again, and is left out if that has ended, also in the last moment', async () => {
       let moment = 0n;
       for (const ID of ['1', '2', '9223372036854775807']) {
