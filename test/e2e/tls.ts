@@ -192,7 +192,7 @@ async function rotate(run: ScenarioRun, meanwhile?: (run: ScenarioRun, writer: W
 async function shortenLastWait({ api, namespace }: ScenarioRun, writer: Writer): Promise<void> {
   await until('the new CAs to issue certificates', async () => {
     const all = await api.list(secretKind, { namespace });
-    const switched = all.filter(({ metadata }) => metadata.annotations?.[annotations.formerUntil] !== undefined);
+    const switched = all.filter(({ data }) => (data?.['former.crt'] ?? '') !== '');
     return switched.length === 2 ? { is: true } : { seen: `${switched.length} of them do` };
   });
   // At five writes a second, this is longer than a kubelet needs for a Secret.

@@ -244,9 +244,12 @@ interface PodOptions extends Omit<WriterOptions, 'secret'> {
 export const writerProxy = ({ namespace }: ScenarioRun, name: string): string =>
   `/api/v1/namespaces/${namespace}/pods/${name}:${port}/proxy`;
 
+/** Under the profile `cloud`, many more writers run at once, and each for longer. */
+const defaultRate = ({ profile }: ScenarioRun): number => (profile === 'cloud' ? 5 : 20);
+
 /** Builds the manifest of the Pod that writes to etcd during a scenario and records each write. */
 export function writerPod(run: ScenarioRun, name: string, endpoint: string, options: PodOptions): Pod {
-  const { command = ['run'], rate = 20, node, secret, user = '', connect = 'after-timeout' } = options;
+  const { command = ['run'], rate = defaultRate(run), node, secret, user = '', connect = 'after-timeout' } = options;
   const record = ['--record', '/record/record.jsonl', `--user=${user}`, `--connect=${connect}`];
   const tls = secret === undefined ? [] : ['--tls', '/tls'];
   const args = [...command, '--endpoints', endpoint, ...record, '--rate', String(rate), '--listen', `:${port}`, ...tls];

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 
 import { createKube } from '../../../src/kube/client.ts';
-import { storageClassKind } from '../../../src/kube/objects.ts';
+import { nodeKind, storageClassKind } from '../../../src/kube/objects.ts';
 import type { Addresses } from '../addresses.ts';
 import type { ComponentSupervisor } from '../components.ts';
 import { exec } from '../exec.ts';
@@ -18,11 +18,16 @@ const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
 export async function startCloudProfile(
   components: ComponentSupervisor,
   kubeRouter: string,
-  { serviceRange }: Addresses,
+  addresses: Addresses,
 ): Promise<void> {
-  for (const node of nodes)
-    components.start(nodeComponent(node, 'kube-router', [kubeRouter, insideKubeconfig, node.name, serviceRange]));
   const kube = await createKube({ kubeConfig: insideKubeconfig, userAgent: 'cloud', fieldManager: 'cloud' });
+  for (const node of nodes) {
+    const annotations = { 'kube-router.io/pod-cidrs': addresses.podRangeOf(node) };
+    await kube.patch(nodeKind, { name: node.name }, { metadata: { annotations } });
+    components.start(
+      nodeComponent(node, 'kube-router', [kubeRouter, insideKubeconfig, node.name, addresses.serviceRange]),
+    );
+  }
   for (const [name, isDefault] of Object.entries({ standard: 'false', sized: 'true' }))
     await kube.patch(
       storageClassKind,

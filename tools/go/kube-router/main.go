@@ -39,6 +39,8 @@ func run(kubeconfig, node, serviceRange string) error {
 
 	config := options.NewKubeRouterConfig()
 	config.EnableIPv4 = true
+	// Otherwise a new Pod is unrestricted until its address is known, and a short task passes without its rule.
+	config.NetPolDefaultDeny = true
 	config.HostnameOverride = node
 	ranges, err := svcip.NewValidator(svcip.Config{ClusterIPCIDRs: []string{serviceRange}, EnableIPv4: true})
 	if err != nil {
