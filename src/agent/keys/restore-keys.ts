@@ -4,7 +4,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { KeyRestoreOutcome } from '../../crd/schema/keys.ts';
-import { EtcdError } from '../../errors.ts';
+import { EtcdError, type EtcdCode } from '../../errors.ts';
 import type { MemberCall } from '../../etcd/call.ts';
 import type { ClientIdentity } from '../../etcd/credentials.ts';
 import { fromHex } from '../../etcd/endpoint.ts';
@@ -15,6 +15,7 @@ import { exponentialDelayMs } from '../../values/backoff.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { recreateFolder } from '../restore/download.ts';
 import { AgentError, errorClause } from '../failure.ts';
+import { policyHint } from '../policy-hint.ts';
 import { collectGarbageAfter } from '../heap.ts';
 import { transientCodes } from '../history/follow/call-retrier.ts';
 import { DiscontinuityError } from '../history/follow/listener.ts';
@@ -59,7 +60,10 @@ export async function runRestoreKeys(task: RestoreKeysTask, tools: RestoreKeysTo
     if (error instanceof DiscontinuityError)
       throw new AgentError('KeysInterrupted', 'Etcd has ended the watch of the agent.');
     if (!isCallError(error)) throw error;
-    throw new AgentError('KeysInterrupted', `A call to etcd has failed: ${errorClause(error)}.`, { cause: error });
+    const hint = policyHint(toEtcdError('restore', error));
+    throw new AgentError('KeysInterrupted', `A call to etcd has failed${hint}: ${errorClause(error)}.`, {
+      cause: error,
+    });
   }
 }
 
@@ -80,11 +84,12 @@ async function restoreWithRetries(
   context: Omit<KeyRestoreContext, 'connection'>,
 ): Promise<KeyRestoreOutcome> {
   for (let retries = 0; ; retries += 1) {
-    let retriedCodes = transientCodes;
+    // A network plugin can reject the connections of a new Pod, until it has applied the NetworkPolicies to it.
+    let retriedCodes: readonly EtcdCode[] = [...transientCodes, 'ConnectionRefused'];
     try {
       using connection = await source.connect();
       // A Service or a proxy can lead a later call to another member. The next connection is a direct one.
-      retriedCodes = [...transientCodes, 'WrongMember'];
+      retriedCodes = [...retriedCodes, 'WrongMember'];
       return await new KeyRestorer({ ...context, connection }).run();
     } catch (error) {
       const isTransient = isCallError(error) && retriedCodes.includes(toEtcdError('restore', error).code);

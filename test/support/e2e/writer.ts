@@ -56,9 +56,37 @@ export interface WriteAttempt {
   /** Why it has failed. */
   readonly error?: string | undefined;
   /** The client's tries to open a TCP connection since its last write, also those that gRPC repeats silently. */
-  readonly dials?: readonly { readonly error?: string }[];
+  readonly dials?: readonly Dial[];
   /** Whether a dial was still without an answer at the end. */
   readonly dialing?: boolean;
+}
+
+/** One try to open a TCP connection. Times are nanoseconds since the start of the writer. */
+interface Dial {
+  readonly start: number;
+  /** When the lookup of the name ended. Absent: it has failed, or was given up. */
+  readonly resolved?: number;
+  readonly end: number;
+  readonly error?: string;
+}
+
+/** The lookup or the connection of a dial. */
+export interface DialPhase {
+  readonly ms: number;
+  readonly error?: string | undefined;
+}
+
+/** Splits each dial into its lookup and, if that has succeeded, its connection. */
+export function dialPhases(attempts: readonly WriteAttempt[]): Record<'lookups' | 'connections', DialPhase[]> {
+  const all = attempts.flatMap(({ dials = [] }) => dials);
+  return {
+    lookups: all.map(({ start, resolved, end, error }) =>
+      resolved === undefined ? { ms: (end - start) / 1e6, error } : { ms: (resolved - start) / 1e6 },
+    ),
+    connections: all.flatMap(({ resolved, end, error }) =>
+      resolved === undefined ? [] : [{ ms: (end - resolved) / 1e6, error }],
+    ),
+  };
 }
 
 /**
@@ -216,9 +244,12 @@ interface PodOptions extends Omit<WriterOptions, 'secret'> {
 export const writerProxy = ({ namespace }: ScenarioRun, name: string): string =>
   `/api/v1/namespaces/${namespace}/pods/${name}:${port}/proxy`;
 
+/** Under the profile `cloud`, many more writers run at once, and each for longer. */
+const defaultRate = ({ profile }: ScenarioRun): number => (profile === 'cloud' ? 5 : 20);
+
 /** Builds the manifest of the Pod that writes to etcd during a scenario and records each write. */
 export function writerPod(run: ScenarioRun, name: string, endpoint: string, options: PodOptions): Pod {
-  const { command = ['run'], rate = 20, node, secret, user = '', connect = 'after-timeout' } = options;
+  const { command = ['run'], rate = defaultRate(run), node, secret, user = '', connect = 'after-timeout' } = options;
   const record = ['--record', '/record/record.jsonl', `--user=${user}`, `--connect=${connect}`];
   const tls = secret === undefined ? [] : ['--tls', '/tls'];
   const args = [...command, '--endpoints', endpoint, ...record, '--rate', String(rate), '--listen', `:${port}`, ...tls];
