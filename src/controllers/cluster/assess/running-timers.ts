@@ -5,7 +5,7 @@ import type { EarlierObservation, Observed, Timer, Timers } from '../observed/ob
 import { connectionTimers } from './connections.ts';
 import { isDown, isAwaitedAfterRollout, isSilentLearner, isStuckLearner } from './down.ts';
 import { isNewMember } from './identity.ts';
-import { isHealthy, isOnDeadNode, isStrayLearner, isVoter, leaderOf, raftIndexOf } from './members.ts';
+import { isHealthy, isOnDeadNode, isStrayLearner, isVoter, leaderOf, raftIndexOf, isSlow } from './members.ts';
 import {
   divergedTimer,
   downTimer,
@@ -21,6 +21,7 @@ import {
   unstartedTimer,
   unhealthyTimer,
   unreadyTimer,
+  unsyncedTimer,
 } from './timers.ts';
 import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
@@ -34,7 +35,11 @@ import { incidentTimers } from './degraded/incidents.ts';
  */
 export function runningTimers(o: Observed): readonly Timer[] {
   if (!o.membership.known)
-    return [...o.members.flatMap(volumeTimers), ...o.members.filter(isReadyButRefusing).map(refusingTimer)];
+    return [
+      ...o.members.flatMap(volumeTimers),
+      ...o.members.filter(isReadyButRefusing).map(refusingTimer),
+      ...o.members.filter((m) => isSlow(m) && m.answer.raft !== undefined).map(unsyncedTimer),
+    ];
   if (isPaused(o)) return o.members.flatMap(volumeTimers);
   return [
     ...o.members.filter((m) => isDown(o, m)).map(downTimer),

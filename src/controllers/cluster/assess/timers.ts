@@ -36,6 +36,8 @@ export const failingTimer = (m: ObservedMember): Timer => `failing ${listedMembe
 export const recoveringTimer = (m: ObservedMember): Timer => `recovering ${listedMemberID(m)}`;
 /** The key of the timer that runs while no quorum answers, and connections to a ready container are refused. */
 export const refusingTimer = (m: ObservedMember): Timer => `refusing ${m.name}`;
+/** The key of the timer that runs while no quorum answers, and a member is slow. Restarts with each fsync. */
+export const unsyncedTimer = (m: ObservedMember): Timer => `unsynced ${m.name} ${String(m.answer.raft?.fsyncs)}`;
 /** The key of the timer that runs while a learner does not catch up with the leader. */
 export const stuckTimer = (m: ObservedMember): Timer => `stuck ${listedMemberID(m)}`;
 /** The key of the timer that runs while a new member has joined, and serves no clients. */

@@ -210,6 +210,7 @@ export type TimerKind =
   | 'failing' // A voter is stuck or partitioned.
   | 'recovering' // A degraded voter works well.
   | 'refusing' // No quorum answers, and connections to a ready container are refused.
+  | 'unsynced' // No quorum answers, and a slow member completes no fsync.
   | 'stuck' // A learner gets no nearer to the leader.
   | 'silent' // A new member has joined, and serves no clients.
   | 'quiet' // Meanwhile the raft log does not grow.

@@ -17,7 +17,8 @@ import { isDefragmenting } from '../../assess/space.ts';
 import { dataLeft, isLeaderless } from '../../assess/survivor.ts';
 import { formatDetailedMemberProblems } from '../../assess/member-problems.ts';
 import { isUnschedulable } from '../../assess/pod-start.ts';
-import { hasTimerLasted, refusingTimer } from '../../assess/timers.ts';
+import { hashDeadlineMs } from '../../assess/starts.ts';
+import { hasTimerLasted, refusingTimer, unsyncedTimer } from '../../assess/timers.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { explainCrashes, isCurable } from '../../gates/crashes.ts';
 import { describeDamage, remountAdvice } from '../../gates/disk-faults.ts';
@@ -68,6 +69,7 @@ export const quorumRule = {
       stallOnDataLoss(o, count) ??
       waitForDefragmentation(count) ??
       stallOnAuthentication(o, count) ??
+      stallOnHangingMembers(o, count, hasStoppedSyncing) ??
       waitForSlowMembers(o, voters, count.needed) ??
       stallOnUnreachable(o, count) ??
       reportMissingVoters(o, count)
@@ -79,7 +81,7 @@ export const quorumRule = {
 const reportMissingVoters = (o: Observed, count: QuorumCount): Held =>
   stallOnCrashLoop(o, count) ??
   stallOnDNS(o, count) ??
-  stallOnHangingMembers(o, count) ??
+  stallOnHangingMembers(o, count, isHanging) ??
   waitForStartingMembers(o, count) ??
   waitForElection(o, count) ??
   stallOnQuorumLoss(o, count);
@@ -191,11 +193,15 @@ function stallOnDNS(o: Observed, { voters, needed }: QuorumCount): Held | undefi
   });
 }
 
-/** Stalls if a quorum needs members that cannot even read their own database. */
-function stallOnHangingMembers(o: Observed, count: QuorumCount): Held | undefined {
-  const hanging = count.voters.filter((m) => isHanging(o, m));
+/** Whether the member has completed no fsync for longer than a large request or a hash can explain. */
+const hasStoppedSyncing = (o: Observed, m: ObservedMember): boolean =>
+  !awaitsLeader(m) && hasTimerLasted(o, unsyncedTimer(m), hashDeadlineMs(o));
+
+/** Stalls if a quorum needs members that hang. */
+function stallOnHangingMembers(o: Observed, count: QuorumCount, hangs: typeof isHanging): Held | undefined {
+  const hanging = count.voters.filter((m) => hangs(o, m));
   if (count.voters.length - hanging.length >= count.needed) return undefined;
-  const message = `The cluster accepts no writes: etcd hangs on ${formatMemberNames(hanging)}, probably on stalled disks. Even local reads time out.`;
+  const message = `The cluster accepts no writes: etcd hangs on ${formatMemberNames(hanging)}, probably on stalled disks.`;
   return stalled('QuorumLost', message, {
     next: `${describeQuorumCondition(count)} The operator deletes nothing.`,
     action: `Check the volumes and their storage system, and read the log: ${kubectl(o, `logs ${hanging[0]?.name ?? ''}`)}.`,

@@ -143,6 +143,14 @@ describe('without a quorum', () => {
       mentions: ['stalled disks'],
     },
   });
+  test('slow members have stalled disks after a minute without an fsync', () => {
+    const slow = keepingAnswers(all(unreachable('slow', { slow: true, raft: raft(true) })));
+    const after = (ms: number) => {
+      const timers = runningTimers(observed(slow)).map((timer) => timerRunningFor(timer, ms));
+      return quorumRule.decide(observed(slow, ...timers))?.reason;
+    };
+    expect([after(59_000), after(60_000)]).toEqual(['MembersSlow', 'QuorumLost']);
+  });
   test('members that have just passed their startup probe do', () => {
     expect(reasonAndText(all(failingReadinessSince(5)))).toContain('wait WaitingForQuorum');
   });
