@@ -1,5 +1,4 @@
 // Outages whose cause the status has to name: DNS, and stalled disks.
-import { minors } from '../../src/etcd/versions.ts';
 import { stallDisk } from '../support/degraded/faults.ts';
 import { checkSameMembers } from '../support/e2e/check.ts';
 import { getCluster, untilCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
@@ -13,7 +12,7 @@ import { requireTLS } from '../support/tenants/scenario.ts';
 const recovery = { replaceAfter: '10s' };
 const clusters: Readonly<Record<string, ClusterSpecInput>> = {
   current: { recovery, tls: requireTLS },
-  oldest: { recovery, version: minors['3.4'].newest },
+  oldest: { recovery, version: '3.4.31' },
 };
 const forEachCluster = <T>(work: (name: string) => Promise<T>) => Promise.all(Object.keys(clusters).map(work));
 
