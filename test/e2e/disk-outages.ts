@@ -82,7 +82,8 @@ const filled =
 
 const ofDatabaseFile = { of: 'the last second', said: /those of the last second/ } as const;
 const ofOtherMembers = { of: 'the last second', said: /Later writes are lost if only other members had/ } as const;
-const automatic = { quorumLoss: { policy: 'Survivor', after: '5s' } };
+/** Waits longer than the proof of damage takes, so that the status shows it before the operator acts. */
+const automatic = { quorumLoss: { policy: 'Survivor', after: '45s' } };
 
 const outages: readonly Outage[] = [
   {
