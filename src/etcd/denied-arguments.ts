@@ -57,6 +57,9 @@ export const deniedArguments: readonly string[] = [
   'h',
 ];
 
+/** Has a denied prefix, but only sets how soon a member that starts calls an election. */
+export const exemptArgument = 'initial-election-tick-advance';
+
 /** The form of a name in extraArgs: an `=` or a blank would add a second argument. */
 export const argumentNamePattern = '^-{0,2}[a-zA-Z0-9][a-zA-Z0-9_-]*$';
 
@@ -73,7 +76,7 @@ export function normalizeArgumentName(name: string): string {
 
 /** Whether users cannot set this etcd flag in extraArgs. */
 export function isDeniedArgument(name: string): boolean {
-  return (
-    !new RegExp(argumentNamePattern).test(name) || new RegExp(deniedArgumentPattern).test(normalizeArgumentName(name))
-  );
+  const known = normalizeArgumentName(name);
+  if (!new RegExp(argumentNamePattern).test(name)) return true;
+  return known !== exemptArgument && new RegExp(deniedArgumentPattern).test(known);
 }

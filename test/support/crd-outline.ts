@@ -108,6 +108,12 @@ const withoutHint = (pattern: unknown): unknown =>
 
 const [storedPasses = ''] = unlessStored({ rule: 'RULE', message: '' }).rule.split('RULE');
 
+/** Whether a rule is the old one, possibly with more alternatives at its end, or at the end of its only `all`. */
+function addsAlternatives(old: string, rule: string): boolean {
+  const isOneLoop = old.startsWith('self.all(') && old.endsWith(')') && !/ (&&|\|\|) /.test(old);
+  return `${rule} || `.startsWith(`${old} || `) || (isOneLoop && rule.startsWith(`${old.slice(0, -1)} || `));
+}
+
 /**
  * For each CRD keyword that can change, the check that a change is backward compatible. Any other keyword must stay as
  * it is.
@@ -134,6 +140,6 @@ const compatibleChanges: Readonly<Record<string, CompatibilityCheck>> = {
   // A changed rule counts as stricter, unless it only has more alternatives at its end.
   rules: (before, now) =>
     listOf(now).every(
-      (rule) => rule.startsWith(storedPasses) || listOf(before).some((old) => `${rule} || `.startsWith(`${old} || `)),
+      (rule) => rule.startsWith(storedPasses) || listOf(before).some((old) => addsAlternatives(old, rule)),
     ),
 };

@@ -1,6 +1,6 @@
 // The schema of `spec.etcd`: how etcd is tuned. src/etcd/arguments.ts makes flags of the fields.
 import { Type } from '@sinclair/typebox';
-import { deniedArgumentPattern } from '../../etcd/denied-arguments.ts';
+import { deniedArgumentPattern, exemptArgument } from '../../etcd/denied-arguments.ts';
 import { isDurationCEL } from './duration.ts';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
@@ -84,9 +84,13 @@ const typedArguments = [
 const extraArgumentRules: readonly CELRule[] = [
   { rule: `self.all(k, k.matches('${patterns.flag}'))`, message: messages.argumentForm },
   {
-    rule: `self.all(k, !k.lowerAscii().replace('_', '-').matches('${deniedArgumentPattern}'))`,
+    rule: `self.all(k, !k.lowerAscii().replace('_', '-').matches('${deniedArgumentPattern}') || k == '${exemptArgument}')`,
     message: messages.argumentDenied,
   },
+  unlessStored({
+    rule: `!('${exemptArgument}' in self) || self['${exemptArgument}'] in ['true', 'false']`,
+    message: messages.argumentSwitch,
+  }),
   // An empty value passes: etcd ignores it for the flags that it gets as variables.
   ...typedArguments.map(({ names, form, message }) =>
     unlessStored({

@@ -2,7 +2,7 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { labels } from '../../crd/labels.ts';
 import { isObjectName } from '../../crd/schema/patterns.ts';
-import type { Secret, Service } from '../../kube/objects.ts';
+import type { Claim, Secret, Service } from '../../kube/objects.ts';
 import { hangingIndent, printableLines } from '../../values/printable.ts';
 import { getNamedCluster, pluginCommandFor, clusterDisplayKey, yesOption, type Command } from '../command.ts';
 import { CliError, nameArgument, type Kubectl } from '../kubectl.ts';
@@ -14,6 +14,8 @@ import {
   keyRefOfVariable,
   statefulSetPodNames,
   envFromObjectsOf,
+  withClaimTemplates,
+  workloadKindOf,
 } from '../move-in/installation.ts';
 import type {
   Container,
@@ -35,19 +37,19 @@ import {
 import { waitOption } from '../wait.ts';
 import { createOperation } from './tasks.ts';
 
-/** `kubectl etcdc move-in`: prints the manifest of a standby for a live migration from a StatefulSet. */
+/** `kubectl etcdc move-in`: prints the manifest of a standby for a live migration. */
 export const moveInCommand: Command = {
-  usage: 'STATEFULSET',
+  usage: 'STATEFULSET|DEPLOYMENT',
   does: 'Prints the manifest of a cluster that replicates this etcd. Changes nothing',
   argCount: [1, 1],
   options: {
     name: { type: 'string', does: 'the name of the new cluster. Default: that of the StatefulSet, with -new' },
   },
   async run({ kubectl, args: [word = ''], options, say, warn }) {
-    const set = await getStatefulSet(kubectl, word.replace(/^(sts|statefulsets?(\.apps)?)\//i, ''));
+    const set = await getWorkload(kubectl, word);
     const container = findEtcdContainer(set);
     if (container === undefined)
-      throw new CliError(`No container of the StatefulSet ${metadataNameOf(set)} looks like etcd.`);
+      throw new CliError(`No container of the ${workloadKindOf(set)} ${metadataNameOf(set)} looks like etcd.`);
     const name = typeof options['name'] === 'string' ? options['name'] : defaultClusterName(set);
     const objects = await readInstallation(kubectl, set, container);
     checkNewClusterName(name, objects);
@@ -61,19 +63,20 @@ export const moveInCommand: Command = {
   },
 };
 
-async function getStatefulSet(kubectl: Kubectl, name: string): Promise<StatefulSet> {
-  const found = await kubectl.read([
-    'get',
-    'statefulsets.apps',
-    '--ignore-not-found',
-    '--output=json',
-    '--',
-    nameArgument(name),
-  ]);
-  if (found !== '') return JSON.parse(found);
-  throw new CliError(
-    `There is no StatefulSet ${name} in this namespace. To list all, run \`kubectl get statefulsets -A\`.`,
-  );
+/** Reads `NAME`, `statefulset/NAME` or `deployment/NAME`. Without a kind, a StatefulSet goes first. */
+async function getWorkload(kubectl: Kubectl, word: string): Promise<StatefulSet> {
+  const [, set, deployment, name = ''] =
+    /^(?:(sts|statefulsets?(?:\.apps)?)\/|(deploy|deployments?(?:\.apps)?)\/)?(.*)$/is.exec(word) ?? [];
+  const args = ['--ignore-not-found', '--output=json', '--', nameArgument(name)];
+  const ofSet = deployment === undefined ? await kubectl.read(['get', 'statefulsets.apps', ...args]) : '';
+  if (ofSet !== '') return JSON.parse(ofSet);
+  const ofDeployment = set === undefined ? await kubectl.read(['get', 'deployments.apps', ...args]) : '';
+  if (ofDeployment === '')
+    throw new CliError(
+      `This namespace has no StatefulSet or Deployment ${word}. To list all, run \`kubectl get statefulsets,deployments -A\`.`,
+    );
+  const claims = await tryList<Claim>(kubectl, 'PersistentVolumeClaim', 'persistentvolumeclaims');
+  return withClaimTemplates(JSON.parse(ofDeployment), claims.items);
 }
 
 /** The default name of the cluster that a StatefulSet migrates to: its name with `-new`. */
@@ -167,11 +170,19 @@ async function fetchSourceMetrics(kubectl: Kubectl, set: StatefulSet, settings: 
   const listeners = [...listenersOf(settings, 'listen-metrics-urls'), clientListener(settings)];
   const port = listeners.find((each) => each.scheme === 'http')?.port;
   if (port === undefined) return '';
-  const pages = statefulSetPodNames(set).map((pod) => {
+  const pages = (await sourcePodNames(kubectl, set)).map((pod) => {
     const path = `/api/v1/namespaces/${namespaceOf(set)}/pods/${pod}:${String(port)}/proxy/metrics`;
     return kubectl.tryRead(['get', `--raw=${path}`, '--request-timeout=5s']);
   });
   return (await Promise.all(pages)).find((page) => page !== undefined) ?? '';
+}
+
+/** The Pods of a Deployment have random names. Empty if they cannot be listed. */
+async function sourcePodNames(kubectl: Kubectl, set: StatefulSet): Promise<readonly string[]> {
+  if (workloadKindOf(set) !== 'Deployment') return statefulSetPodNames(set);
+  const selector = Object.entries(set.spec?.template.metadata?.labels ?? {}).map((pair) => pair.join('='));
+  const names = await kubectl.tryRead(['get', 'pods', `--selector=${selector.join()}`, '--output=name']);
+  return names?.match(/(?<=^pod\/).+/gm) ?? [];
 }
 
 /** `kubectl etcdc switch`: starts the cutover from the source to a standby. */

@@ -3,7 +3,7 @@
 import { labels } from '../../crd/labels.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
 import { mentionsHost } from '../../values/server-name.ts';
-import { findDataObject, listNote, metadataNameOf } from './installation.ts';
+import { findDataObject, listNote, metadataNameOf, workloadKindOf } from './installation.ts';
 import type { MigrationNote, PossibleClient, SourceInstallation } from './installation.ts';
 import { memberHostPattern } from './services.ts';
 
@@ -50,7 +50,7 @@ function isSkippedInClientSearch(
  */
 function applicationObjects(installation: SourceInstallation): readonly PossibleClient[] {
   const isSource = ({ kind, name }: { kind: string; name: string }) =>
-    kind === 'StatefulSet' && name === metadataNameOf(installation.set);
+    kind === workloadKindOf(installation.set) && name === metadataNameOf(installation.set);
   const others = installation.possibleClients
     .filter(
       (object) =>

@@ -19,7 +19,7 @@ const carriedFlags = anyOf(`
  * options of features whose main flag is listed.
  */
 const irrelevantFlags = anyOf(`
-  name data-dir initial-(advertise-peer-urls|cluster|cluster-state|cluster-token|election-tick-advance) discovery(-.+)?
+  name data-dir initial-(advertise-peer-urls|cluster|cluster-state|cluster-token) discovery(-.+)?
   force-new-cluster strict-reconfig-check pre-vote max-learners downgrade-check-time next-cluster-version-compatible
   peer-(cert|key|trusted-ca|crl)-file (peer-)?client-(cert|key)-file peer-cert-allowed-(cn|hostname) self-signed-cert-validity
   peer-(auto-tls|client-cert-auth|skip-client-san-verification) socket-reuse-(address|port) logger v2-deprecation

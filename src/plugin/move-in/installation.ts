@@ -1,9 +1,10 @@
-// What Kubernetes has of an etcd that runs as a StatefulSet, and where the files and variables of its containers come
-// from. Pure.
+// What Kubernetes has of an etcd that runs as a StatefulSet or Deployment, and where the files and variables of its
+// containers come from. Pure.
 import type { V1Container, V1NetworkPolicy, V1StatefulSet, V1Volume } from '@kubernetes/client-node';
-import type { Raw, Service } from '../../kube/objects.ts';
+import type { Claim, Raw, Service } from '../../kube/objects.ts';
 import { formatList } from '../../values/sentence.ts';
 
+/** The workload of the source. `withClaimTemplates` gives a Deployment this form. */
 export type StatefulSet = Raw<V1StatefulSet>;
 /** A container of a Kubernetes Pod. */
 export type Container = Raw<V1Container>;
@@ -84,6 +85,23 @@ export const metadataNameOf = ({ metadata }: StatefulSet | Service | Policy): st
 /** The namespace of a StatefulSet. */
 export const namespaceOf = ({ metadata }: StatefulSet): string => metadata?.namespace ?? '';
 export const podTemplateSpecOf = ({ spec }: StatefulSet) => spec?.template.spec ?? { containers: [] };
+
+export const workloadKindOf = ({ kind = 'StatefulSet' }: StatefulSet): string => kind;
+
+/** Turns the volumes that name one of these PVCs into claim templates, where a StatefulSet has its storage. */
+export function withClaimTemplates(deployment: StatefulSet, claims: readonly Claim[]): StatefulSet {
+  const { spec } = deployment;
+  if (spec === undefined) return deployment;
+  const { volumes = [], ...pod } = podTemplateSpecOf(deployment);
+  const volumeClaimTemplates = volumes.flatMap(({ name, persistentVolumeClaim }) => {
+    const found = claims.find(({ metadata }) => metadata?.name === persistentVolumeClaim?.claimName);
+    const { volumeName: _, ...requested } = { ...found?.spec };
+    return found === undefined ? [] : [{ metadata: { name }, spec: requested }];
+  });
+  const others = volumes.filter(({ name }) => !volumeClaimTemplates.some(({ metadata }) => metadata.name === name));
+  const template = { ...spec.template, spec: { ...pod, volumes: others } };
+  return { ...deployment, spec: { ...spec, template, volumeClaimTemplates } };
+}
 
 export const statefulSetPodNames = (set: StatefulSet): readonly string[] =>
   Array.from(

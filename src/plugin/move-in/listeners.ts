@@ -2,7 +2,7 @@
 import { maxAdvertiseURLs, patterns } from '../../crd/schema/patterns.ts';
 import { clientPort, metricsPort, peerPort } from '../../etcd/arguments.ts';
 import { hostOfURL } from '../../values/server-name.ts';
-import { listNote, metadataNameOf, noteIf, statefulSetPodNames } from './installation.ts';
+import { listNote, metadataNameOf, noteIf, statefulSetPodNames, workloadKindOf } from './installation.ts';
 import type { MigrationNote, SourceInstallation, SpecWithNotes } from './installation.ts';
 import { hostsOf, memberHostPattern } from './services.ts';
 import { clientListener, clientSchemesOf, listenersOf, remoteURLsOf, type SourceEtcdSettings } from './settings.ts';
@@ -37,12 +37,13 @@ function advertisesNoMember(installation: SourceInstallation, settings: SourceEt
 
 /**
  * Whether the replication agent can learn each source member's address from etcd's member list: by its client URL, or
- * by its peer URL with default ports.
+ * by its peer URL with default ports. The Pods of a Deployment have no names to advertise.
  */
 export const areMembersDiscoverable = (installation: SourceInstallation, settings: SourceEtcdSettings): boolean =>
-  !advertisesNoMember(installation, settings) ||
-  (clientListener(settings).port === clientPort &&
-    listenersOf(settings, 'initial-advertise-peer-urls').some(({ port }) => port === peerPort));
+  workloadKindOf(installation.set) !== 'Deployment' &&
+  (!advertisesNoMember(installation, settings) ||
+    (clientListener(settings).port === clientPort &&
+      listenersOf(settings, 'initial-advertise-peer-urls').some(({ port }) => port === peerPort)));
 
 /**
  * The migration notes which warn that the addresses of individual source members are no longer advertised after the

@@ -15,6 +15,7 @@ import {
   namespaceOf,
   noteIf,
   statefulSetPodNames,
+  workloadKindOf,
   type SpecWithNotes,
   type SourceInstallation,
   type MigrationNote,
@@ -35,7 +36,7 @@ export interface MigrationManifest {
 }
 
 /**
- * Builds the standby EtcdCluster that `move-in` proposes for an existing etcd StatefulSet, with the notes for the user.
+ * Builds the standby EtcdCluster that `move-in` proposes for an existing etcd, with the notes for the user.
  */
 export function buildMigrationManifest(
   installation: SourceInstallation,
@@ -45,7 +46,9 @@ export function buildMigrationManifest(
   const { set } = installation;
   const members = statefulSetPodNames(set).length;
   if (members === 0)
-    throw new CliError(`The StatefulSet ${metadataNameOf(set)} has no replicas. A move needs members that run.`);
+    throw new CliError(
+      `The ${workloadKindOf(set)} ${metadataNameOf(set)} has no replicas. A move needs members that run.`,
+    );
   const size = allowedClusterSizes.find((each) => each >= members) ?? Math.max(...allowedClusterSizes);
   const version = targetVersionFor(installation, settings);
   const space = storageAndQuotaFor(installation, settings);
@@ -72,7 +75,7 @@ export function buildMigrationManifest(
       ...noteIf(size !== members, 'Differs', `The size is ${String(size)} instead of ${String(members)}.`),
       ...(set.metadata?.ownerReferences ?? []).map(({ kind, name }): MigrationNote => ({
         kind: 'Do',
-        text: `The ${quoteIfUnusual(kind)} ${quoteIfUnusual(name)} owns the StatefulSet. Stop its operator before the switch: it would undo changes of the Services, and can end the alarm that stops writes.`,
+        text: `The ${quoteIfUnusual(kind)} ${quoteIfUnusual(name)} owns the ${workloadKindOf(set)}. Stop its operator before the switch: it would undo changes of the Services, and can end the alarm that stops writes.`,
       })),
     ],
   };
@@ -141,7 +144,7 @@ export function formatManifestNotes(
     return lines.length === 0 ? [] : ['', heading, ...lines];
   });
   const all = [
-    `${name} replicates the etcd of the StatefulSet ${metadataNameOf(set)}. Nothing changes there until the switch.`,
+    `${name} replicates the etcd of the ${workloadKindOf(set)} ${metadataNameOf(set)}. Nothing changes there until the switch.`,
     ...parts,
     ...(additions === undefined
       ? []

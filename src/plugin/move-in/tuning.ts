@@ -143,6 +143,7 @@ export const clientVisibleFlags = {
   'grpc-keepalive-timeout': goDurationPattern,
   'watch-progress-notify-interval': goDurationPattern,
   'experimental-watch-progress-notify-interval': goDurationPattern,
+  'initial-election-tick-advance': /^(true|false)$/,
 };
 
 /** Carries the source's request size limit, raft timers and client-visible flags over to `spec.etcd`. */

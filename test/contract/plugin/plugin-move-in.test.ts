@@ -17,6 +17,7 @@ import {
   sourceCA,
   installation,
   password,
+  service,
   installationShapes,
   type InstallationShape,
 } from '../../support/move-in/installations.ts';
@@ -37,7 +38,7 @@ async function install(namespace: string, shape: InstallationShape): Promise<voi
     ...set,
     metadata: { ...set.metadata, namespace },
   });
-  for (const service of services) await create(`/api/v1/namespaces/${namespace}/services`, service);
+  for (const each of services) await create(`/api/v1/namespaces/${namespace}/services`, each);
   for (const { kind, name, annotations, data } of held) {
     const content = kind === 'Secret' ? { stringData: data } : { data };
     await create(`/api/v1/namespaces/${namespace}/${kind.toLowerCase()}s`, {
@@ -80,6 +81,41 @@ test('the printed command makes a headless Service for members that advertise on
   });
 });
 
+test('a Deployment gives the size of its PVC, and gets a headless Service because its Pod has no name', async () => {
+  const namespace = 'deployed';
+  const args = ['--listen-client-urls=http://0.0.0.0:2379', '--advertise-client-urls=http://0.0.0.0:2379'];
+  const { set, services } = installation({
+    replicas: 1,
+    container: { args },
+    pod: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'old' } }] },
+    services: [service('etcd')],
+  });
+  const { replicas, selector, template } = { ...set.spec };
+  await testEnv.createNamespace(namespace);
+  await create(`/apis/apps/v1/namespaces/${namespace}/deployments`, {
+    metadata: { name: 'etcd' },
+    spec: { replicas, selector, template },
+  });
+  await create(`/api/v1/namespaces/${namespace}/persistentvolumeclaims`, {
+    metadata: { name: 'old' },
+    spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'fast', resources: { requests: { storage: '20Gi' } } },
+  });
+  for (const each of services) await create(`/api/v1/namespaces/${namespace}/services`, each);
+
+  const text = await testEnv.etcdc('move-in', 'deployment/etcd', '-n', namespace);
+  expect(await testEnv.etcdc('move-in', 'etcd', '-n', namespace)).toBe(text);
+  expect(text).toContain('the etcd of the Deployment etcd');
+  expect(text).not.toMatch(/no PVC|Left out of the PVCs|the volume data/);
+  expect((await create(all(namespace, 'etcdclusters'), parse(text)))['spec']).toMatchObject({
+    size: 1,
+    storage: { size: '20Gi', storageClassName: 'fast' },
+    standby: { services: ['etcd'], endpoints: { urls: ['http://etcd-new-source.deployed.svc:2379'] } },
+  });
+  await runPrintedCommand(namespace);
+  const { object } = await testEnv.api.get(`/api/v1/namespaces/${namespace}/services/etcd-new-source`);
+  expect(object['spec']).toMatchObject({ clusterIP: 'None', selector: { app: 'etcd' } });
+});
+
 test('the defaults that Kubernetes adds to a StatefulSet are no differences', async () => {
   const text = await testEnv.etcdc('move-in', 'etcd', '-n', 'bitnami');
   expect(new Set(text.match(/(?<=Left out of the )[^.]*/g))).toEqual(new Set(['Pods: image and labels']));
@@ -103,7 +139,8 @@ test('the printed command makes the Secret of the feeder from Secrets with other
 });
 
 test.each([
-  [['absent'], 'There is no StatefulSet absent'],
+  [['absent'], 'no StatefulSet or Deployment absent'],
+  [['deployment/etcd'], 'no StatefulSet or Deployment deployment/etcd'],
   [['etcd', '--name=etcd'], 'Choose another name'],
   [['etcd', '--name=Store'], 'lower case letters'],
 ])('move-in %j says what is wrong', async (words, says) => {

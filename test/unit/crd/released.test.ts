@@ -44,6 +44,7 @@ test('a new rule that accepts the stored value is no break', () => {
 
 test('a further alternative is no break, and neither is a rule about a new field', () => {
   expect(changed({ rules: ['self > 0'] }, { rules: ['self > 0 || self == -1'] })).toEqual([]);
+  expect(changed({ rules: ['self.all(k, k > 0)'] }, { rules: ['self.all(k, k > 0 || k == -1)'] })).toEqual([]);
   const today: CrdElement[] = [
     ['a', { rules: ['!has(self.b) || self.b > 0'] }],
     ['a.b', {}],

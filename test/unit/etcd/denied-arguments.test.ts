@@ -104,6 +104,7 @@ describe('an argument that', () => {
     'enable-pprof',
     'snapshot-catchup-entries',
     'heartbeat',
+    'initial-election-tick-advance',
   ])('is none of these is allowed: %s', (name) => {
     expect(isDeniedArgument(`--${name}`)).toBe(false);
   });

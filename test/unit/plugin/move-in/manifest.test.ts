@@ -493,3 +493,9 @@ test('variables and files that the manifest lacks are proposed, without secret v
     volumeMounts: container.volumeMounts.slice(0, 1),
   });
 });
+
+test('initial-election-tick-advance is carried over', () => {
+  expect(specOf(flagged('--initial-election-tick-advance=false')).etcd.extraArgs).toEqual({
+    'initial-election-tick-advance': 'false',
+  });
+});
