@@ -44,6 +44,10 @@ test/unit/agent/snapshot/take-snapshot.test.ts:
   - a snapshot that begins again has all writes from before
 test/contract/etcd/etcd-given.test.ts:
   - an open connection does not hide that new ones are refused
+test/unit/controllers/cluster/rules/sidecars.test.ts:
+  - a sidecar that crashes at its start stops at one member
+  - the only member stays while the sidecar of its successor fails
+  - a sidecar gets no data, no key of ours and no privileges
 test/unit/controllers/certificates/as-given.test.ts:
   - members get only what the operator has parsed
   - no member restarts for CAs that fit into no Pod

@@ -381,6 +381,8 @@ spec:
                   x-kubernetes-validations:
                     - rule: "!has(self.volumeMounts) || self.volumeMounts.all(m, has(self.volumes) && self.volumes.exists(v, v.name == m.name))"
                       message: each entry of pod.volumeMounts needs a volume with its name in pod.volumes
+                    - rule: "!has(self.sidecars) || self.sidecars.all(s, !has(s.volumeMounts) || s.volumeMounts.all(m, has(self.volumes) && self.volumes.exists(v, v.name == m.name)))"
+                      message: each entry of volumeMounts in pod.sidecars needs a volume with its name in pod.volumes
                   type: object
                   properties:
                     labels:
@@ -515,7 +517,7 @@ spec:
                     volumes:
                       type: array
                       maxItems: 16
-                      description: More volumes, for volumeMounts. At most 16.
+                      description: More volumes, for volumeMounts and sidecars. At most 16.
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
@@ -591,6 +593,166 @@ spec:
                         required:
                           - name
                           - mountPath
+                    sidecars:
+                      type: array
+                      maxItems: 8
+                      description: "More containers in the Pods of members, without privileges and without the data of etcd. At most 8. While one does not run, its member gets no clients. Default: none."
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        description: A container beside etcd.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            description: Name of the container.
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && self != 'etcd'
+                                message: a name in pod.sidecars must have only lower case letters, digits and dashes, and must not be etcd
+                          image:
+                            type: string
+                            maxLength: 512
+                            description: The image.
+                            minLength: 1
+                          command:
+                            type: array
+                            maxItems: 64
+                            description: "The program. Default: the entrypoint of the image."
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              maxLength: 16384
+                              description: A word.
+                          args:
+                            type: array
+                            maxItems: 64
+                            description: "Its arguments. Default: those of the image."
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              maxLength: 16384
+                              description: A word.
+                          env:
+                            type: array
+                            maxItems: 64
+                            description: Variables. At most 64.
+                            x-kubernetes-list-type: map
+                            x-kubernetes-list-map-keys:
+                              - name
+                            items:
+                              description: A variable, as in a container.
+                              x-kubernetes-validations:
+                                - rule: "!has(self.valueFrom) || !has(self.value) || self.value == ''"
+                                  message: a variable in pod.sidecars has either value or valueFrom. Remove one of them
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  maxLength: 253
+                                  description: Name of the variable.
+                                  minLength: 1
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^[a-zA-Z_][a-zA-Z0-9_.-]*$')
+                                      message: a name in env of pod.sidecars must be that of a variable
+                                value:
+                                  type: string
+                                  maxLength: 16384
+                                  description: The value. Kubernetes replaces $(NAME) by an earlier variable.
+                                valueFrom:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  description: Where the value is, as in a container. Use secretKeyRef if it has a password.
+                                  x-kubernetes-map-type: atomic
+                              required:
+                                - name
+                          ports:
+                            type: array
+                            maxItems: 8
+                            description: Ports. At most 8.
+                            x-kubernetes-list-type: atomic
+                            items:
+                              description: A port, as in a container.
+                              x-kubernetes-validations:
+                                - rule: "!(self.containerPort in [2379, 2380, 2381]) && !(has(self.name) && self.name in ['client', 'peer', 'metrics'])"
+                                  message: "a port in pod.sidecars must not be 2379, 2380 or 2381, nor have the name client, peer or metrics: these belong to etcd"
+                              type: object
+                              properties:
+                                containerPort:
+                                  type: integer
+                                  format: int32
+                                  description: The number of the port.
+                                  minimum: 1
+                                  maximum: 65535
+                                name:
+                                  type: string
+                                  maxLength: 15
+                                  description: Name of the port.
+                                protocol:
+                                  type: string
+                                  enum:
+                                    - TCP
+                                    - UDP
+                                    - SCTP
+                                  description: "Default: TCP."
+                              required:
+                                - containerPort
+                          resources:
+                            description: "CPU and memory, as in a container. Default: none."
+                            type: object
+                            properties:
+                              requests:
+                                type: object
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  pattern: (a quantity such as 500m or 2 for cpu, and 512Mi or 1Gi for memory, without B or a space){0}^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
+                                  minimum: 0
+                                maxProperties: 16
+                                description: CPU and memory that Kubernetes reserves.
+                              limits:
+                                type: object
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  pattern: (a quantity such as 500m or 2 for cpu, and 512Mi or 1Gi for memory, without B or a space){0}^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
+                                  minimum: 0
+                                maxProperties: 16
+                                description: CPU and memory that the sidecar cannot exceed.
+                            x-kubernetes-map-type: atomic
+                          volumeMounts:
+                            type: array
+                            maxItems: 16
+                            description: Mounts of pod.volumes. At most 16.
+                            x-kubernetes-list-type: map
+                            x-kubernetes-list-map-keys:
+                              - mountPath
+                            items:
+                              description: A mount, as in a container.
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  maxLength: 58
+                                  description: Name of the volume.
+                                  minLength: 1
+                                mountPath:
+                                  type: string
+                                  maxLength: 253
+                                  description: The path in the container.
+                                  minLength: 1
+                                subPath:
+                                  type: string
+                                  maxLength: 253
+                                  description: "A path in the volume. Default: all of it."
+                                readOnly:
+                                  type: boolean
+                                  description: "The container cannot write there. Default: false."
+                              required:
+                                - name
+                                - mountPath
+                        required:
+                          - name
+                          - image
                   default: {}
                 placement:
                   description: What the operator does about members that share a node or a zone.

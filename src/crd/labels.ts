@@ -61,6 +61,8 @@ export const annotations = {
   data: `${group}/data`,
   damage: `${group}/damage`,
   failedMount: `${group}/failed-mount`,
+  /** On a Pod: the containers from `pod.sidecars`, with commas. Webhooks can add others. */
+  sidecars: `${group}/sidecars`,
   /** On the PVC and on the Pod: how the member uses TLS with its peers, and with clients. Absent: not at all. */
   peerTLS: `${group}/peer-tls`,
   clientTLS: `${group}/client-tls`,

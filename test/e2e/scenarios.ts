@@ -95,6 +95,7 @@ import { sideBySide } from './side-by-side.ts';
 import { slowRollout, wrongSpecStops } from './slow-starts.ts';
 import { snapshot, snapshotInS3 } from './snapshot.ts';
 import { standby } from './standby.ts';
+import { sidecars } from './sidecars.ts';
 import { tlsRenewed } from './tls-renewed.ts';
 import { snapshotsAfterRotation } from './snapshot-rotation.ts';
 import { storageGrows } from './storage-grows.ts';
@@ -139,6 +140,7 @@ export const scenarios: readonly Scenario[] = [
   quorumLost,
   tlsFromSecret,
   tlsRenewed,
+  sidecars,
   users,
   usersByHand,
   checkPerformance,

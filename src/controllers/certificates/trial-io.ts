@@ -141,11 +141,12 @@ function factsOf(cluster: string, pod: Pod): Omit<MemberTlsProbe, 'connection'> 
   };
 }
 
-/** Whether a container of the Pod is in CrashLoopBackOff or has exited with an error. False during its deletion. */
+/** Whether the etcd of the Pod is in CrashLoopBackOff or has exited with an error. False during its deletion. */
 const hasCrashed = ({ metadata, status }: Pod): boolean =>
   metadata?.deletionTimestamp === undefined &&
   (status?.containerStatuses ?? []).some(
-    ({ state }) => state?.waiting?.reason === 'CrashLoopBackOff' || (state?.terminated?.exitCode ?? 0) !== 0,
+    ({ name, state = {} }) =>
+      name === 'etcd' && (state.waiting?.reason === 'CrashLoopBackOff' || (state.terminated?.exitCode ?? 0) !== 0),
   );
 
 /** Text entries for a Secret, such as a certificate and its key, or annotations. */

@@ -14,6 +14,7 @@ import { growthRule } from './rules/change/growth.ts';
 import { imagesRule } from './rules/change/images.ts';
 import { protectionRule } from './rules/change/protection.ts';
 import { rolloutRule } from './rules/change/rollout.ts';
+import { sidecarsRule } from './rules/change/sidecars.ts';
 import { storageRule } from './rules/change/storage.ts';
 import { standbyBootstrapRule } from './rules/standby/standby-bootstrap.ts';
 import { standbyMembersRule } from './rules/standby/standby-members.ts';
@@ -235,6 +236,7 @@ export const stages: readonly Stage[] = [
       { rule: imagesRule, needs: [] },
       { rule: growthRule, needs: [] },
       { rule: storageRule, needs: [] },
+      { rule: sidecarsRule, needs: 'nothing' },
       { rule: rolloutRule, needs: needsToRestartMembers },
       {
         rule: authenticationRule,

@@ -94,6 +94,10 @@ export const personReasons = {
     'A member has restarted, and its data is still unchecked after the time limit of a hash. Rollouts wait.',
     'Fix the cause in the message: the operator retries. An EtcdOperation of type CheckIntegrity compares by full hashes. `integrity.checkAtBoot: false` continues without a comparison, and restarts the members.',
   ),
+  SidecarFailing: person(
+    'A sidecar does not start or keeps exiting, so its member gets no clients. etcd is not affected.',
+    'Read the log of the sidecar, and correct or remove it in `pod.sidecars`. The operator replaces no member for it.',
+  ),
   RolloutStalled: person(
     'A change of the spec or version does not work, or a new Pod does not start. The rollout has stopped.',
     'If etcd exits, or the kubelet refuses the Pod, fix or revert the spec. Otherwise give the Pod what it waits for: a node, its volume or its image. The rollout then continues.',

@@ -66,6 +66,12 @@ export const messages = {
   podMountPath:
     'a mountPath in pod.volumeMounts must be a plain absolute path, such as /etc/jwt, and apart from /var/lib/etcd, /etc/etcd, /usr/local/bin and the files of the system',
   podMountName: 'each entry of pod.volumeMounts needs a volume with its name in pod.volumes',
+  sidecarName: 'a name in pod.sidecars must have only lower case letters, digits and dashes, and must not be etcd',
+  sidecarVariable: 'a name in env of pod.sidecars must be that of a variable',
+  sidecarValue: 'a variable in pod.sidecars has either value or valueFrom. Remove one of them',
+  sidecarPort:
+    'a port in pod.sidecars must not be 2379, 2380 or 2381, nor have the name client, peer or metrics: these belong to etcd',
+  sidecarMountName: 'each entry of volumeMounts in pod.sidecars needs a volume with its name in pod.volumes',
   podLabels: labelsReserved('pod.labels'),
   podAnnotations: annotationsReserved('pod.annotations'),
   labelForm: labelForm('pod.labels'),

@@ -10,7 +10,7 @@ import { Type } from '@sinclair/typebox';
 import type { Raw } from '../../kube/objects.ts';
 import { messages } from './messages.ts';
 import { annotationsSchema, labelsSchema } from './metadata.ts';
-import { mountsHaveVolumesRule, podAdditionFields } from './pod-additions.ts';
+import { mountsHaveVolumesRules, podAdditionFields } from './pod-additions.ts';
 import { choice, integer, list, object, opaque, strings, text } from './schema.ts';
 
 export const podSettingsSchema = object(
@@ -77,5 +77,5 @@ export const podSettingsSchema = object(
     ),
     ...podAdditionFields,
   },
-  { rules: [mountsHaveVolumesRule] },
+  { rules: mountsHaveVolumesRules },
 );

@@ -128,8 +128,8 @@ const headings = {
 /** The heading above the optional environment variables and volumes that `move-in` proposes. */
 const additionsHeading = [
   'OPTIONAL',
-  'To keep these variables and files, add this to the spec, and flags that name a file to',
-  'spec.etcd.extraArgs. Its Secrets and ConfigMaps must outlast the old installation.',
+  'To keep these variables, files and sidecars, add this to the spec, and flags that name a file',
+  'to spec.etcd.extraArgs. Its Secrets and ConfigMaps must outlast the old installation.',
 ];
 
 /** The notes for the user, as YAML comments. */

@@ -100,6 +100,7 @@ test.each<RawSpec>([snapshot, { ...snapshot, target: 'Time', time: '2026-01-31T1
 );
 
 const fromBackup = { bootstrap: { fromBackup: { policy: 'Required' } } };
+const withSidecar = (fields: object) => ({ pod: { sidecars: [{ name: 'logs', image: 'shipper', ...fields }] } });
 const mountedAt = (mountPath: string) => ({
   pod: { volumes: [{ name: 'a', emptyDir: {} }], volumeMounts: [{ name: 'a', mountPath }] },
 });
@@ -119,6 +120,14 @@ test.each<readonly [RawSpec, string?]>([
   ...['ETCD_NAME', 'GOMEMLIMIT', 'A=B'].map((name) => [{ pod: { env: [{ name }] } }, messages.podVariable] as const),
   [{ pod: { volumes: [{ name: 'a' }] } }, messages.podVolume],
   [{ pod: { volumeMounts: [{ name: 'data', mountPath: '/a' }] } }, messages.podMountName],
+  [withSidecar({ ports: [{ name: 'http', containerPort: 80 }], resources: { limits: { cpu: 0.5 } } })],
+  [withSidecar({ name: 'etcd' }), messages.sidecarName],
+  [withSidecar({ env: [{ name: 'A=B' }] }), messages.sidecarVariable],
+  [withSidecar({ env: [{ name: 'A', value: 'b', valueFrom: {} }] }), messages.sidecarValue],
+  [withSidecar({ ports: [{ containerPort: 2380 }] }), messages.sidecarPort],
+  [withSidecar({ ports: [{ name: 'client', containerPort: 80 }] }), messages.sidecarPort],
+  [withSidecar({ volumeMounts: [{ name: 'data', mountPath: '/a' }] }), messages.sidecarMountName],
+  [{ etcd: { extraArgs: { 'initial-election-tick-advance': 'false' } } }],
 ])('the spec %j', async (...[spec, refusal]) => {
   expect(validationMessages(await env.create({ size: 1, ...spec }))).toEqual(refusal === undefined ? [] : [refusal]);
 });

@@ -34,7 +34,7 @@ export interface ClusterSpecInput {
   readonly networkPolicy?: EtcdClusterSpec['networkPolicy'];
   readonly image?: { readonly repository: string };
   readonly inheritedMetadata?: { readonly labels: Readonly<Record<string, string>> };
-  readonly pod?: Pick<NonNullable<EtcdClusterSpec['pod']>, 'env' | 'volumes' | 'volumeMounts'> & {
+  readonly pod?: Pick<NonNullable<EtcdClusterSpec['pod']>, 'env' | 'volumes' | 'volumeMounts' | 'sidecars'> & {
     readonly labels?: Readonly<Record<string, string>>;
     readonly nodeSelector?: Readonly<Record<string, string>>;
     readonly affinity?: object;

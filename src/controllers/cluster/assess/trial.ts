@@ -17,6 +17,7 @@ import { isBlamedOnSpec, isQuorumDown, specFailsToStart } from './down.ts';
 import { latchedVersion, hasStarted } from './identity.ts';
 import { awaitsLeader, isHealthy, isOnDeadNode, isVoter } from './members.ts';
 import { isBehindSpec, isOutdated } from './outdated.ts';
+import { areSidecarsProven } from './sidecars.ts';
 import { authTokenOf, pinnedAuthToken, withAuthToken } from './token-type.ts';
 import { specProblems } from './wanted.ts';
 
@@ -33,17 +34,20 @@ export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) =
   if (clusterID === undefined) return undefined;
   if (trial?.specHash !== specHashOf(o) || isSpecProven(o)) return undefined;
   return o.members.some(
-    (m) => m.name === trial.member && (isBack(m) || hasOtherCause(o, m) || awaitsCrashingPeers(o, m)),
+    (m) => m.name === trial.member && (isBack(o, m) || hasOtherCause(o, m) || awaitsCrashingPeers(o, m)),
   )
     ? undefined
     : trial;
 });
 
+const works = (o: Observed, m: ObservedMember): boolean => isHealthy(m) && areSidecarsProven(o, m);
+
 /**
  * Whether the member is healthy, and not about to restart. Also if the restart was refused, or if a part of the change
  * comes later.
  */
-const isBack = (m: ObservedMember): boolean => isHealthy(m) && m.pod?.deleting === false && m.pod.changing !== true;
+const isBack = (o: Observed, m: ObservedMember): boolean =>
+  works(o, m) && m.pod?.deleting === false && m.pod.changing !== true;
 
 /**
  * Whether a canary member is down for another cause than the new spec: it lost its node or its volume, the cluster
@@ -67,7 +71,7 @@ const awaitsCrashingPeers = (o: Observed, m: ObservedMember): boolean =>
   o.members.some((other) => isCrashLooping(o, other));
 
 /** Whether a healthy voter runs with the current spec, which proves that the spec works. */
-const isSpecProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) && isHealthy(m) && !isOutdated(o, m));
+const isSpecProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) && works(o, m) && !isOutdated(o, m));
 
 /**
  * The canary state (`status.trial`) after this member gets the changed spec. A member that did not work before proves
@@ -144,7 +148,7 @@ function changedFields(o: Observed): readonly string[] {
  */
 export function serializeLastGoodSpec(o: Observed): string | undefined {
   const voters = o.members.filter(isVoter);
-  const isRunning = voters.length > 0 && voters.every((m) => isHealthy(m) && !isBehindSpec(o, m));
+  const isRunning = voters.length > 0 && voters.every((m) => works(o, m) && !isBehindSpec(o, m));
   return isRunning && specProblems(o).length === 0
     ? JSON.stringify(pickPodSpecFields(o.cluster.spec))
     : o.cluster.status?.lastSettings;

@@ -7,6 +7,7 @@ import { tenantRestoreProblems } from '../../../crd/helpers/tenants.ts';
 import { validateSpec } from '../../../crd/validate.ts';
 import { windowsClosedAt, type WindowsClosed } from '../../../crd/helpers/windows.ts';
 import { memoizeByObjectAndKey, memoizeByObject } from '../../../values/memo.ts';
+import { forbiddenSidecarSecrets } from '../desired/additions.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { OpenOperationTask } from '../observed/operation.ts';
 import { areFirstMembersFinal, latchedVersion } from './identity.ts';
@@ -23,8 +24,14 @@ export const specProblems: (o: Observed) => readonly string[] = memoizeByObject(
     areFirstMembersFinal(o) && !['Copying', 'Following'].includes(o.standby?.phase ?? '')
       ? memoizedSpecProblems(spec, `${latchedVersions(o).join()} ${mediaOf(o).join()}`)
       : [...memoizedSpecProblems(spec, ''), ...tenantRestoreProblems(spec)];
-  return [...problems, ...tokenTypeProblems(o)];
+  return [...problems, ...tokenTypeProblems(o), ...sidecarSecretProblems(o)];
 });
+
+const sidecarSecretProblems = ({ cluster: { metadata, spec } }: Observed): readonly string[] =>
+  [...new Set(forbiddenSidecarSecrets(metadata?.name ?? '', spec))].map(
+    (name) =>
+      `pod.sidecars must not use Secret ${name}, which gives access to all data. Use the Secret of an EtcdUser.`,
+  );
 
 /** The recorded etcd versions of the voters. Before there are voters, the version that bootstrap chose. */
 function latchedVersions(o: Observed): readonly string[] {

@@ -1,8 +1,11 @@
-// What `spec.pod` adds to the container etcd. Volume names get a prefix, so they meet none of ours, also in a later
+// What `spec.pod` adds to the Pod of a member. Volume names get a prefix, so they meet none of ours, also in a later
 // release. Pure.
-import type { V1Volume, V1VolumeMount } from '@kubernetes/client-node';
+import type { V1Container, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
+import { containerSecurityContextOf } from '../../../crd/helpers/pod-security.ts';
+import { tlsNames } from '../../../crd/tls-names.ts';
 import type { Raw } from '../../../kube/objects.ts';
+import { feederName } from './names.ts';
 
 /** The prefix for the names of volumes from `spec.pod.volumes`, so that they never collide with the operator's own. */
 const userVolumePrefix = 'user-';
@@ -23,3 +26,27 @@ export const addedMounts = ({ pod }: EtcdClusterSpec): readonly V1VolumeMount[] 
 
 /** Whether a Pod volume is one of the user's, from `spec.pod.volumes`. */
 export const isAddedVolume = ({ name }: Raw<V1Volume>): boolean => name.startsWith(userVolumePrefix);
+
+/** The containers of `spec.pod.sidecars`. They get the default security context: that of the spec is for etcd alone. */
+export const sidecarContainers = ({ pod }: EtcdClusterSpec): readonly Raw<V1Container>[] =>
+  (pod?.sidecars ?? []).map(({ volumeMounts = [], ...sidecar }) => ({
+    ...sidecar,
+    volumeMounts: volumeMounts.map(withPrefixedName),
+    securityContext: containerSecurityContextOf({}),
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+  }));
+
+/** The Secrets with keys of the operator or of members that sidecars name. Those for applications are allowed. */
+export function forbiddenSidecarSecrets(cluster: string, { pod }: EtcdClusterSpec): readonly string[] {
+  const { client: _, user: __, trust: ___, trial, ...fixed } = tlsNames(cluster);
+  const isOurs = (name: string) =>
+    [...Object.values(fixed), feederName(cluster)].includes(name) ||
+    (name.startsWith(`${cluster}-`) && name.endsWith(trial('')));
+  return (pod?.sidecars ?? [])
+    .flatMap(({ env = [], volumeMounts = [] }) => [
+      ...env.map(({ valueFrom }) => valueFrom?.secretKeyRef?.name),
+      ...volumeMounts.map((mount) => pod?.volumes?.find(({ name }) => name === mount.name)?.secret?.secretName),
+    ])
+    .filter((name) => typeof name === 'string')
+    .filter(isOurs);
+}

@@ -11,7 +11,7 @@ import { memoizeByObjectAndKey, memoizeByObject } from '../../../values/memo.ts'
 import { parseQuantity } from '../../../values/quantity.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { AgentSpec } from '../../agent-pod/spec.ts';
-import { addedVolumes } from './additions.ts';
+import { addedVolumes, forbiddenSidecarSecrets, sidecarContainers } from './additions.ts';
 import { desiredContainer, imagesAnnotation, secretVolumes, dataVolumeName, type ContainerInput } from './container.ts';
 import { memberLabels, peersServiceName, type ClusterName, type Role } from './names.ts';
 import { withNamespaceGuard } from './namespace-guard.ts';
@@ -35,6 +35,8 @@ export function desiredPod(input: PodInput): Pod {
   const own = { ...memberLabels(cluster, member), [labels.role]: role };
   const metadata = ownedObjectMetadata(cluster, member, own, userFieldsOfPod(cluster, spec));
   const made = withNamespaceGuard(memberPodSpec(input), cluster.namespace);
+  // A lost Pod comes back even while the spec is invalid.
+  const sidecars = forbiddenSidecarSecrets(cluster.name, spec).length === 0 ? sidecarContainers(spec) : [];
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -46,14 +48,22 @@ export function desiredPod(input: PodInput): Pod {
         [annotations.imageHash]: hashes.image,
         [annotations.resources]: JSON.stringify(spec.resources),
         ...imagesAnnotation(made.containers),
+        ...sidecarsAnnotation(sidecars),
         ...(tls === undefined || authorities === undefined ? {} : tlsAnnotations(tls, authorities)),
         // With storage in memory there is no PVC, so the notes about the member are on the Pod.
         ...(inMemory ? { [annotations.version]: version } : {}),
       },
     },
-    spec: { ...made, volumes: (made.volumes ?? []).map((each) => withTrialSecret(each, cluster.name, member)) },
+    spec: {
+      ...made,
+      containers: [...made.containers, ...sidecars],
+      volumes: (made.volumes ?? []).map((each) => withTrialSecret(each, cluster.name, member)),
+    },
   };
 }
+
+const sidecarsAnnotation = (sidecars: readonly Raw<V1Container>[]): Record<string, string> =>
+  sidecars.length === 0 ? {} : { [annotations.sidecars]: sidecars.map(({ name }) => name).join() };
 
 /** Labels and annotations that the spec sets on Pods, new and existing ones. */
 export const userFieldsOfPod = (cluster: ClusterName, { pod }: EtcdClusterSpec): UserFields =>
@@ -187,7 +197,12 @@ function computeHashes(spec: EtcdClusterSpec, settings: OperatorSettings, { vers
   const { etcd, integrity } = spec;
   const { onCorruption: _, ...checks } = integrity;
   const ofTickets = { extraArgs: etcd.extraArgs, tracing: etcd.tracing, integrity: checks, trust: tls?.trust };
-  return { pod: hash({ ...normalizeForHash(made), ...ofTickets }), image: hash({ version, images }) };
+  // Only the image of etcd changes in a running Pod, and only its arguments have no order.
+  const sidecars = sidecarContainers(spec).map((each) => [normalizeContainer(each), each.image, each.args]);
+  return {
+    pod: hash({ ...normalizeForHash(made), ...ofTickets, ...(sidecars.length > 0 && { sidecars }) }),
+    image: hash({ version, images }),
+  };
 }
 
 /**

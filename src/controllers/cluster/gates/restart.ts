@@ -3,6 +3,7 @@
 import { rfc3339 } from '../../../values/time.ts';
 import { reachableAnswerOf, isOnCordonedNode, isVoter, leaderOf } from '../assess/members.ts';
 import { isOutdated, needsNewPod } from '../assess/outdated.ts';
+import { areSidecarsProven } from '../assess/sidecars.ts';
 import { windowClosedNow, type WindowInputs } from '../assess/wanted.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -17,10 +18,12 @@ import { awaitsNewPod } from '../assess/volumes.ts';
 /** The outdated voter that a rollout updates next. The leader is last. */
 export function nextToUpdate(o: Observed): ObservedMember | undefined {
   const leader = leaderOf(o);
-  // First a member that the budget has counted: for two minutes, Kubernetes allows no other one.
+  // First a member whose sidecar possibly fails: clients need the others, and it shows whether the new spec works.
+  // Then a member that the budget has counted: for two minutes, Kubernetes allows no other one.
   // Then a member whose file system grows with its new Pod: the next volume waits for that.
   // Resizes are last: the kubelet can still apply a lower limit that the operator has given up.
   const turnOf = (each: ObservedMember) =>
+    32 * Number(areSidecarsProven(o, each)) +
     16 * Number(isResizable(o, each)) +
     Number(each === leader) -
     4 * Number(isOnlyDisruptedPod(o, each)) -
@@ -46,7 +49,7 @@ export function waitForBudget(o: Observed, m: ObservedMember): RuleVerdict | und
       'WaitingForBudget',
       `The restart of ${m.name} waits until Kubernetes has applied the changed PodDisruptionBudget.`,
     );
-  if (!isBudgetExhausted(o) || isOnlyDisruptedPod(o, m) || isBudgetExhaustedByUnreadyPod(o, m)) return undefined;
+  if (!isBudgetExhausted(o) || isDeletable(o, m) || isBudgetExhaustedByUnreadyPod(o, m)) return undefined;
   return wait(
     'WaitingForBudget',
     `The restart of ${m.name} waits: the PodDisruptionBudget allows no eviction now. Another Pod is being evicted, or is not Ready yet.`,
@@ -65,6 +68,17 @@ const disruptedPodNames = ({ budget }: Observed): readonly string[] => Object.ke
 
 /** Whether the PodDisruptionBudget counts this member, and no other, as disrupted. */
 const isOnlyDisruptedPod = (o: Observed, m: ObservedMember): boolean => disruptedPodNames(o).join() === m.name;
+
+/**
+ * Whether no other tool can evict a Pod while this one is deleted. Also if failing sidecars keep the budget below its
+ * minimum: it would never allow the restart that repairs them.
+ */
+function isDeletable(o: Observed, m: ObservedMember): boolean {
+  const { currentHealthy = 0, desiredHealthy = 0 } = o.budget?.status ?? {};
+  const isUnreadyForSidecar = m.pod?.ready === false && !areSidecarsProven(o, m);
+  const isBelowMinimum = currentHealthy < desiredHealthy && disruptedPodNames(o).length === 0;
+  return isOnlyDisruptedPod(o, m) || (isUnreadyForSidecar && isBelowMinimum);
+}
 
 /**
  * Whether only an unready Pod exhausts the budget: no eviction is under way, and clients still reach another member.
@@ -95,7 +109,7 @@ export const endPodWithinBudget =
   (o: Observed): EndPod =>
   (m) => {
     if (isEvictable(o, m)) return evictPod(m);
-    if (isOnlyDisruptedPod(o, m)) return deletePod(m);
+    if (isDeletable(o, m)) return deletePod(m);
     const { metadata: { resourceVersion = '' } = {}, status: { currentHealthy = 1 } = {} } = o.budget ?? {};
     return [
       { kind: 'CountDisruption', member: m.name, resourceVersion, healthy: currentHealthy - 1, at: rfc3339(o.now) },

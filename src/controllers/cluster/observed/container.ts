@@ -287,7 +287,7 @@ export const containerEndOf = ({ exitCode, message, reason, finishedAt }: Termin
   });
 
 /** The status message for a terminated container: its exit code, and why it ended. */
-function formatTermination(state: TerminatedState, program = 'etcd'): string {
+export function formatTermination(state: TerminatedState, program = 'etcd'): string {
   const { reason, exitCode } = state;
   const how = reason === undefined || reason === 'Error' ? '' : ` (${reason})`;
   const why = describeTerminationCause(state);

@@ -10,6 +10,7 @@ import { tlsOfPod, type PodTLS } from '../desired/tls.ts';
 import { containerFacts, hasEnded, containerStateByName, type ContainerFacts, startProgressOf } from './container.ts';
 import { unreservedMetadata, orphanFacts } from './metadata.ts';
 import { resourceFacts, type ResourceFacts } from './resources.ts';
+import { sidecarFacts, type SidecarFacts } from './sidecars.ts';
 
 /** What decisions need to know of a member's Pod. */
 export interface PodFacts {
@@ -52,7 +53,7 @@ export interface PodFacts {
   readonly ready: boolean;
   /** Since when the Pod is Ready, by the clock of its node; milliseconds since the epoch. */
   readonly readySince?: number;
-  /** The probes of the container succeed. Does not depend on the readiness gate. */
+  /** The probes of the container succeed. Does not depend on the readiness gate, or on `sidecars`. */
   readonly containersReady: boolean;
   /** The container has passed its startup probe, and is not ready. */
   readonly failsReadiness?: true;
@@ -82,6 +83,8 @@ export interface PodFacts {
   /** Without those of the operator. */
   readonly annotations?: Readonly<Record<string, string>>;
   readonly container: ContainerFacts;
+  /** Those of the spec. Absent: none. */
+  readonly sidecars?: readonly SidecarFacts[];
   /** Absent in dumps of older operators. */
   readonly resources?: ResourceFacts;
 }
@@ -102,12 +105,13 @@ export function podFacts(pod: Pod): PodFacts {
     withdrawnAt: gateClosedAt(pod, withdrawalReason),
     stoppingSince: gateClosedAt(pod, stoppingReason),
     ...readinessFacts(pod),
-    containersReady: probes?.status === 'True',
+    containersReady: areContainersReady(pod),
     failsReadiness: failsReadiness(pod),
     staleProbes: probes?.status === 'True' && isBeforeContainerStart(probes.lastTransitionTime, pod) ? true : undefined,
     unschedulableSince: unschedulableSince(pod),
     ...orphanFacts(pod),
     container: containerFacts(pod),
+    sidecars: sidecarFacts(pod),
     resources: resourceFacts(pod),
     ...operatorMetadataFacts(pod),
     ...clientAuthFacts(pod),
@@ -139,6 +143,12 @@ function gateClosedAt(pod: Pod, wanted: string): number | undefined {
   const { reason, lastTransitionTime: since } = findPodCondition(pod, inQuorumGate) ?? {};
   return reason === wanted && since !== undefined ? parseTimeMs(since) : undefined;
 }
+
+/** A sidecar that does not run must not look like a fault of etcd. */
+const areContainersReady = (pod: Pod): boolean =>
+  findPodCondition(pod, 'ContainersReady')?.status === 'True' ||
+  (sidecarFacts(pod)?.some(({ runningSince }) => runningSince === undefined) === true &&
+    pod.status?.containerStatuses?.some(({ name, ready }) => name === etcdContainerName && ready) === true);
 
 /** True if the etcd container of the Pod has started and is not ready, else undefined. */
 function failsReadiness({ status }: Pod): true | undefined {

@@ -18,6 +18,7 @@ import { healthyVoters, isHealthy, presumedVoters, voterCount } from '../assess/
 import { isBehindSpec, isOutdated, membersToUpdate } from '../assess/outdated.ts';
 import { hasOldGoLimit, resizeImpossibleReason } from '../assess/resize.ts';
 import { formatRestartReason } from '../assess/restart.ts';
+import { failingSidecarOf } from '../assess/sidecars.ts';
 import { formatUpgradePath, upgradePath } from '../assess/upgrade-path.ts';
 import { volumeShortfall } from '../assess/volumes.ts';
 import { isClusterBeingDeleted, isHibernated, specProblems } from '../assess/wanted.ts';
@@ -148,8 +149,8 @@ function availableCondition(o: Observed): ConditionState {
  * Available=False if the client Service has no member, for example until the operator has compared the data after an
  * outage.
  */
-const noReadyMemberCondition = ({ members }: Observed): ConditionState | undefined =>
-  members.some(({ pod }) => pod?.inQuorum === true)
+const noReadyMemberCondition = (o: Observed): ConditionState | undefined =>
+  o.members.some((m) => m.pod?.inQuorum === true && failingSidecarOf(o, m) === undefined)
     ? undefined
     : { status: 'False', reason: 'NoReadyMember', message: 'Clients cannot use any member yet.' };
 

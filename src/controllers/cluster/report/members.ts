@@ -8,6 +8,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { hasStarted, isFormerMember } from '../assess/identity.ts';
 import { reachableAnswerOf, isHealthy, leaderOf, presumedVoters } from '../assess/members.ts';
 import { placeOf } from '../assess/placement.ts';
+import { describeFailingSidecar } from '../assess/sidecars.ts';
 import { throttledSize } from '../assess/space.ts';
 import { detailedMemberProblem } from '../assess/member-problems.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -55,7 +56,11 @@ function memberStateOf(o: Observed, m: ObservedMember) {
   const role = memberRoleOf(o, m);
   const healthy = role !== 'removed' && isHealthy(m);
   const incident = describeIncident(o, m);
-  const problems = [incident && `it ${incident}`, healthy ? undefined : unhealthyMessage(o, m, role)].filter(Boolean);
+  const problems = [
+    incident && `it ${incident}`,
+    healthy ? undefined : unhealthyMessage(o, m, role),
+    describeFailingSidecar(o, m),
+  ].filter(Boolean);
   return {
     name: m.name,
     role,

@@ -499,3 +499,13 @@ test('initial-election-tick-advance is carried over', () => {
     'initial-election-tick-advance': 'false',
   });
 });
+
+test('sidecars are proposed without their values, unless they need the data', () => {
+  const containers = [
+    { name: 'logs', image: 'shipper:1', args: [password], env: env({ TOKEN: password }) },
+    { name: 'backup', image: 'backup:1', volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+  ];
+  const proposed = section('OPTIONAL', { container: {}, pod: { containers } });
+  expect(proposed).toMatch(/sidecars: - name: logs image: .?shipper:1/);
+  expect(proposed).not.toMatch(new RegExp(`backup|${password}`));
+});

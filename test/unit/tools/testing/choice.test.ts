@@ -101,6 +101,7 @@ describe('npm test', () => {
       'disk-outages',
       'dns-outage',
       'load-balancer',
+      'sidecars',
       'stalled-disks',
       'zones',
       'member-stopped',

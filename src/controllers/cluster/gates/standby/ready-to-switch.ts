@@ -10,6 +10,7 @@ import { lacksBootCheck } from '../../assess/starts.ts';
 import { lostStandbyMemberNames } from '../../assess/standby/lost-members.ts';
 import { isLatched, latchedClusterID } from '../../assess/identity.ts';
 import { differsFromSpecAt } from '../../assess/outdated.ts';
+import { areSidecarsProven } from '../../assess/sidecars.ts';
 import {
   standbyMembers,
   replicationStateOf,
@@ -288,7 +289,9 @@ function areMembersUpToDate(o: Observed): boolean {
 
 /** Checks that no member is unready or lost: Services lead only to Pods whose probes succeed. */
 export function unreadyMemberObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
-  const unready = standbyMembers(o).filter(({ pod }) => pod?.containersReady !== true || pod.deleting);
+  const unready = standbyMembers(o).filter(
+    (m) => m.pod?.containersReady !== true || m.pod.deleting || !areSidecarsProven(o, m),
+  );
   const names = [...new Set([...unready.map(({ name }) => name), ...lostStandbyMemberNames(o)])];
   return obstacleIf(
     names.length > 0,

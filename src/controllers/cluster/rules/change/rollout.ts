@@ -46,6 +46,7 @@ import { newMembers } from '../../assess/new-members.ts';
 import { isBehindSpec, isOutdated, needsNewPod } from '../../assess/outdated.ts';
 import { isResizable, resizeImpossibleReason } from '../../assess/resize.ts';
 import { isRestartRequested, formatRestartRequester, formatRestartReason } from '../../assess/restart.ts';
+import { areSidecarsProven, describeUnprovenSidecar } from '../../assess/sidecars.ts';
 import { downTimer, hasTimerLasted, unhealthyTimer } from '../../assess/timers.ts';
 import { formatChangedFields, trialOf } from '../../assess/trial.ts';
 import { detailedMemberProblem } from '../../assess/member-problems.ts';
@@ -204,9 +205,7 @@ function waitForMembershipChanges(o: Observed, behind: readonly ObservedMember[]
  * member that restarts.
  */
 function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
-  const unready = o.members.filter(
-    (m) => isVoter(m) && !(isServingAndCaughtUp(o, m) && (areContainersReady(m) || canSkipReadyWait(o, m))),
-  );
+  const unready = o.members.filter((m) => isVoter(m) && !isReadyForNextRestart(o, m));
   if (unready.length === 0) return undefined;
   const stuck = unready.filter(
     (m) =>
@@ -233,6 +232,12 @@ function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerd
   );
 }
 
+/** An outdated member whose sidecars are not proven holds nobody back: it is the next to restart. */
+const isReadyForNextRestart = (o: Observed, m: ObservedMember): boolean =>
+  isServingAndCaughtUp(o, m) &&
+  (areContainersReady(m) || canSkipReadyWait(o, m)) &&
+  (areSidecarsProven(o, m) || isOutdated(o, m));
+
 /** The names of the members, with the cause if there is only one. For several, `status.members` has the causes. */
 function formatUnreadyMembers(o: Observed, members: readonly ObservedMember[]): string {
   const [first] = members;
@@ -246,7 +251,9 @@ function describeUnreadiness(o: Observed, m: ObservedMember): string {
   const wrongVersion = describeVersionMismatch(o, m);
   if (wrongVersion !== undefined || !isHealthy(m)) return wrongVersion ?? detailedMemberProblem(o, m);
   if (isPodChanging(m)) return 'it is about to restart';
-  return isStartAwaited(o, m) ? 'its data is not compared yet' : 'it is not ready yet';
+  return isStartAwaited(o, m)
+    ? 'its data is not compared yet'
+    : (describeUnprovenSidecar(o, m) ?? 'it is not ready yet');
 }
 
 /** Whether the Pod has a new image, and the kubelet has not ended the old container yet. */

@@ -23,6 +23,8 @@ import {
   newMembers,
   availableReplacements,
 } from '../../assess/new-members.ts';
+import { isOutdated } from '../../assess/outdated.ts';
+import { areSidecarsProven, describeUnprovenSidecar } from '../../assess/sidecars.ts';
 import { leadsTimer, timerStartedAt } from '../../assess/timers.ts';
 import { formatMembersNotInState } from '../../assess/member-problems.ts';
 import { wantedSize } from '../../assess/wanted.ts';
@@ -221,9 +223,23 @@ function removeServingVoter(o: Observed): RuleVerdict | undefined {
   const surplus = serving.slice(0, Math.min(voterCount(o) - wantedSize(o), quorumSize(voterCount(o)) - 1));
   return (
     waitIfRemovalUnsafe(o, first) ??
+    waitForSidecars(o, first) ??
     transferLeadershipBefore(o, first, 'is removed') ??
     withdrawBeforeStop(o, surplus, 'removal') ??
     removeVoter(o, first)
+  );
+}
+
+/** Keeps a member that serves clients until its successor has shown that its sidecars work. */
+function waitForSidecars(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const next = stayingVoters(o).find((each) => !areSidecarsProven(o, each) && !isOutdated(o, each));
+  if (next === undefined || !areSidecarsProven(o, m)) return undefined;
+  return wait(
+    'WaitingForVoters',
+    `No voter can leave before ${next.name} is ready: ${describeUnprovenSidecar(o, next) ?? ''}.`,
+    {
+      next: describePendingRemoval(o, m, 'the sidecars of the others work'),
+    },
   );
 }
 
