@@ -81,6 +81,8 @@ test/unit/controllers/certificates/reconcile.test.ts:
   - the next CA issues certificates before the former one ends
   - keys stay out of the record of a look
   - Secrets of others are never overwritten
+test/unit/controllers/certificates/supplied-ca.test.ts:
+  - members trust an intermediate CA, and never its root
 test/unit/controllers/certificates/trial.test.ts:
   - one member answers a new connection before a certificate goes to all
   - a trial that fails goes back

@@ -94,6 +94,10 @@ export const annotations = {
   trustingSince: `${group}/trusting-since`,
   /** On the ConfigMap with the CAs: who must reload which file during a CA rotation, and by when. */
   rotationNotice: `${group}/rotation-notice`,
+  /** On the Secret of a CA: the digest of the CA that a person has supplied last. */
+  suppliedCA: `${group}/supplied-ca`,
+  /** On the Secret of a CA, and on the ConfigMap with the CAs: why the operator has replaced a supplied CA. */
+  refusedCA: `${group}/refused-ca`,
   /** On the Secret of a CA: until when members trust the former CAs. */
   formerUntil: `${group}/former-until`,
   /** On a PVC: the hash of the size and the class that the spec asked for. */

@@ -55,7 +55,8 @@ export function nextCARotationStep(authority: CAState, inputs: CARotationInputs)
 }
 
 /** Whether the CA expires so soon that it must be replaced. */
-export const isCAExpiring = ({ endsAt }: CertificateFacts, now: number): boolean => now >= endsAt - caRenewBeforeMs;
+export const isCAExpiring = ({ endsAt }: Pick<CertificateFacts, 'endsAt'>, now: number): boolean =>
+  now >= endsAt - caRenewBeforeMs;
 
 /** Whether all members trust this CA, and applications have had the time to read it. */
 const isTrustedEverywhere = ({ digest }: CertificateFacts, { trusted, isNextKnown }: CARotationInputs): boolean =>

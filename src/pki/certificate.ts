@@ -1,9 +1,7 @@
 // Reads the facts of certificates. Keys never get into these facts, so the facts can be logged and shown.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { canonicalServerName } from '../values/server-name.ts';
-import { isIssuedBy, serverUsageProblem } from './chain.ts';
-import { pemAsGiven, pemOfKey } from './files.ts';
-import { goParseProblem } from './unreadable.ts';
+import { isIssuedBy } from './chain.ts';
 
 /** A certificate with its private key, both as PEM. */
 export interface KeyPair {
@@ -38,6 +36,9 @@ export const parseCertificateBundle = (pem: string): readonly CertificateFacts[]
 export const splitPEMCertificates = (pem: string): readonly string[] =>
   (pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((block) => `${block}\n`);
 
+/** A leaf or CA without the chain that follows it. Empty if the text has no certificate. */
+export const firstCertificateOf = (pem: string): string => splitPEMCertificates(pem)[0] ?? '';
+
 /**
  * Whether the certificate is valid for this host name. As in most clients the common name is ignored, and as in Go
  * partial wildcards (`a*`) do not match.
@@ -58,16 +59,18 @@ export function isSignedByCA(certificate: string, authority: string): boolean {
   return leaf !== undefined && issuer !== undefined && isIssuedBy(leaf, issuer);
 }
 
-/**
- * Normalizes a CA's certificate and key to the PEM that `issue.ts` needs. Undefined if it is no root CA, has no P-256
- * key, or is one that etcd refuses.
- */
-export function toUsableCA({ certificate, key }: KeyPair): KeyPair | undefined {
-  const found = new X509Certificate(certificate);
-  const { asymmetricKeyDetails } = found.publicKey;
-  if (!found.ca || !isIssuedBy(found, found) || asymmetricKeyDetails?.namedCurve !== 'prime256v1') return undefined;
-  if (goParseProblem([found]) !== undefined || serverUsageProblem(found) !== undefined) return undefined;
-  return { certificate: pemAsGiven([found], Buffer.from(certificate)), key: pemOfKey(createPrivateKey(key)) };
+/** The CAs of `pool` above those of `bundle`, found by their names. Empty if `bundle` has only roots. */
+export function parentsOf(bundle: string, pool: readonly string[]): readonly string[] {
+  const issuers = parseCertificateBundle(bundle).flatMap(({ subject, issuer }) => (subject === issuer ? [] : [issuer]));
+  if (issuers.length === 0) return [];
+  const parents = pool.filter((block) => issuers.includes(certificateFacts(block)?.subject ?? ''));
+  return [
+    ...parents,
+    ...parentsOf(
+      parents.join(''),
+      pool.filter((block) => !parents.includes(block)),
+    ),
+  ];
 }
 
 /** Whether the key belongs to the certificate. */

@@ -57,11 +57,12 @@ export function chainProblem(chain: CertificateChain, now: number): string | und
       (level === 0
         ? leafKeyUsageProblem(certificate)
         : (issuerProblem(certificate, below) ?? nameConstraintProblem(certificate, below)));
-    return why === undefined
-      ? []
-      : [`${level === 0 ? 'tls.crt' : `the CA ${certificateDisplayName(certificate)}`} ${why}`];
+    return why === undefined ? [] : [`${nameInChain(certificate, level)} ${why}`];
   })[0];
 }
+
+const nameInChain = (certificate: X509Certificate, level: number): string =>
+  level === 0 ? 'tls.crt' : `the CA ${certificateDisplayName(certificate)}`;
 
 /** Why the certificate is not valid now: too early, or expired. Undefined if it is valid. */
 function validityProblem({ validFrom, validTo }: X509Certificate, now: number): string | undefined {
@@ -141,13 +142,24 @@ const understoodExtensionOIDs = [
  * Why the extended key usage or an unknown critical extension rules out server use. A certificate without any extended
  * key usage is for everything. Those of a CA limit all below it.
  */
-export function serverUsageProblem(certificate: X509Certificate): string | undefined {
-  const usages: readonly string[] | undefined = certificate.keyUsage;
-  if (usages !== undefined && !usages.includes('1.3.6.1.5.5.7.3.1')) return 'is not for servers (extended key usage)';
+function serverUsageProblem(certificate: X509Certificate): string | undefined {
+  if (lacksExtendedUsage(certificate, '1.3.6.1.5.5.7.3.1')) return 'is not for servers (extended key usage)';
   const unknown = parseCertificateFields(certificate).extensions.find(
     ({ id, isCritical }) => isCritical && !understoodExtensionOIDs.includes(id),
   );
   return unknown && `has the critical extension ${unknown.id.slice(0, 40)}, which clients do not know`;
+}
+
+function lacksExtendedUsage(certificate: X509Certificate, usage: string): boolean {
+  const usages: readonly string[] | undefined = certificate.keyUsage;
+  return usages !== undefined && !usages.includes(usage);
+}
+
+/** Why Go refuses the chain from a client. Members are clients of each other. */
+export function clientUsageProblem(chain: CertificateChain): string | undefined {
+  const level = chain.findIndex((each) => lacksExtendedUsage(each, '1.3.6.1.5.5.7.3.2'));
+  const lacking = chain[level];
+  return lacking && `${nameInChain(lacking, level)} lacks the extended key usage "client auth"`;
 }
 
 /** The X.509 key usage bits digitalSignature, keyEncipherment and keyAgreement. */

@@ -1,8 +1,8 @@
 // Issues certificates: CAs, and leaf certificates for servers and clients. The X.509 library is large, so it is loaded
 // at the first use.
-import { KeyObject, webcrypto } from 'node:crypto';
+import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
 import { isIPAddress } from '../values/server-name.ts';
-import type { KeyPair } from './certificate.ts';
+import { firstCertificateOf, type KeyPair } from './certificate.ts';
 import type * as X509 from './x509.ts';
 
 /** The validity period of a certificate. */
@@ -48,22 +48,23 @@ export async function issueAuthority(commonName: string, { startsAt, endsAt }: L
 /** Generates a key pair, and a leaf certificate for it that the given CA signs. */
 export async function issueLeaf(authority: KeyPair, request: LeafRequest): Promise<KeyPair> {
   const x509 = await import('./x509.ts');
-  const issuer = new x509.X509Certificate(authority.certificate);
+  const issuer = new x509.X509Certificate(firstCertificateOf(authority.certificate));
+  // CAs derive their key identifier in different ways, and OpenSSL refuses a leaf that names another one.
+  const issuerKeyID = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
   const keys = await webcrypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
   const certificate = await x509.X509CertificateGenerator.create({
     subject: new x509.Name(subjectOf(request.commonName)),
     issuer: issuer.subjectName,
     publicKey: keys.publicKey,
-    signingKey: await importSigningKey(authority.key),
+    ...(await signerOf(authority)),
     notBefore: new Date(request.startsAt),
     // A certificate is not valid for longer than its CA.
     notAfter: new Date(Math.min(request.endsAt, issuer.notAfter.getTime())),
-    signingAlgorithm: keyAlgorithm,
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
-      await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
+      ...(issuerKeyID === undefined ? [] : [new x509.AuthorityKeyIdentifierExtension(issuerKeyID)]),
       ...usageAndSANExtensions(x509, request.names),
     ],
   });
@@ -101,20 +102,34 @@ export async function issueRevocationList(
 ): Promise<Buffer> {
   const x509 = await import('./x509.ts');
   const list = await x509.X509CrlGenerator.create({
-    issuer: new x509.X509Certificate(authority.certificate).subjectName,
+    issuer: new x509.X509Certificate(firstCertificateOf(authority.certificate)).subjectName,
     thisUpdate: new Date(now),
-    signingAlgorithm: keyAlgorithm,
-    signingKey: await importSigningKey(authority.key),
+    ...(await signerOf(authority)),
     entries: refused.map((serialNumber) => ({ serialNumber, revocationDate: new Date(now) })),
   });
   return Buffer.from(list.rawData);
 }
 
-/** Imports a PEM private key into Web Crypto, for signing. */
-const importSigningKey = (pem: string): Promise<webcrypto.CryptoKey> => {
-  const der = Buffer.from(pem.replaceAll(/-----[^-]+-----|\s/g, ''), 'base64');
-  return webcrypto.subtle.importKey('pkcs8', der, keyAlgorithm, false, ['sign']);
-};
+/** How a CA signs, by the curve or type of its key. */
+const signingAlgorithms = new Map<string | undefined, webcrypto.EcdsaParams & { readonly namedCurve?: string }>([
+  ['prime256v1', keyAlgorithm],
+  ['secp384r1', { name: 'ECDSA', namedCurve: 'P-384', hash: 'SHA-384' }],
+  ['rsa', { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' }],
+]);
+
+/** Undefined for a key with which the operator cannot sign. */
+export const signingAlgorithmOf = ({ asymmetricKeyType, asymmetricKeyDetails }: KeyObject) =>
+  signingAlgorithms.get(asymmetricKeyDetails?.namedCurve ?? asymmetricKeyType);
+
+/** Imports the key of a CA into Web Crypto. */
+async function signerOf({ key }: KeyPair) {
+  const parsed = createPrivateKey(key);
+  const signingAlgorithm = signingAlgorithmOf(parsed);
+  if (signingAlgorithm === undefined) throw new Error('the key of the CA is neither RSA, P-256 nor P-384');
+  const der = parsed.export({ type: 'pkcs8', format: 'der' });
+  const signingKey = await webcrypto.subtle.importKey('pkcs8', der, signingAlgorithm, false, ['sign']);
+  return { signingAlgorithm, signingKey };
+}
 
 /** Combines a PEM certificate and a Web Crypto private key to a pair of PEM texts. */
 const toKeyPair = (certificate: string, key: webcrypto.CryptoKey): KeyPair => ({

@@ -1,5 +1,5 @@
 // Certificates and keys in the data of Secrets, which is base64.
-import { keyMatchesCertificate, splitPEMCertificates, type KeyPair } from './certificate.ts';
+import { firstCertificateOf, keyMatchesCertificate, splitPEMCertificates, type KeyPair } from './certificate.ts';
 
 /** The `data` of a Kubernetes Secret: base64 values by key. */
 export type SecretData = Readonly<Record<string, string>> | undefined;
@@ -24,19 +24,34 @@ export function keyPairOf(data: SecretData, which: 'tls' | 'next'): KeyPair | un
 
 /**
  * The PEM bundle of the current, next and former CAs in a CA Secret, which members trust. Sorted, so that a change of
- * the issuing CA restarts no member.
+ * the issuing CA restarts no member. Without the chain of an intermediate CA: its root would let everybody in. `inUse`:
+ * what members trust now. Earlier operators trusted such a chain, and dropping it would restart the members.
  */
-export const caBundleOf = (data: SecretData): string =>
-  [keyPairOf(data, 'tls')?.certificate, keyPairOf(data, 'next')?.certificate, secretFieldText(data, 'former.crt')]
-    .flatMap((bundle = '') => splitPEMCertificates(bundle))
+export const caBundleOf = (data: SecretData, inUse = ''): string =>
+  [keyPairOf(data, 'tls'), keyPairOf(data, 'next')]
+    .flatMap((pair) =>
+      splitPEMCertificates(pair?.certificate ?? '').filter((block, i) => i === 0 || inUse.includes(block)),
+    )
+    .concat(splitPEMCertificates(secretFieldText(data, 'former.crt')))
     .sort()
     .join('');
+
+/** The certificates that follow the current and the next CA in a CA Secret, as PEM. */
+export const caChainsOf = (data: SecretData): string =>
+  ['tls.crt', 'next.crt'].flatMap((field) => splitPEMCertificates(secretFieldText(data, field)).slice(1)).join('');
+
+/** The bytes of `tls.crt`, `tls.key` and `ca.crt` in a Secret. */
+export const tlsFilesOf = (data: SecretData) => ({
+  'tls.crt': secretFieldBytes(data, 'tls.crt'),
+  'tls.key': secretFieldBytes(data, 'tls.key'),
+  'ca.crt': secretFieldBytes(data, 'ca.crt'),
+});
 
 /**
  * The PEM bundle of all CAs in a CA Secret, with the issuing CA first. A program such as Kamaji trusts all CAs of one
  * file, and signs with the first.
  */
 export function issuerFirstBundleOf(data: SecretData): string {
-  const issuer = splitPEMCertificates(keyPairOf(data, 'tls')?.certificate ?? '');
-  return [...new Set([...issuer, ...splitPEMCertificates(caBundleOf(data))])].join('');
+  const issuer = firstCertificateOf(keyPairOf(data, 'tls')?.certificate ?? '');
+  return [...new Set([issuer, ...splitPEMCertificates(caBundleOf(data))])].join('');
 }

@@ -9,9 +9,16 @@ import { Bug } from '../../errors.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMapKind, secretKind, type ConfigMap, type Secret } from '../../kube/objects.ts';
 import { caLifetimeMs, certificateBackdateMs, isCAExpiring } from '../../pki/authority.ts';
-import { toUsableCA, splitPEMCertificates, certificateFacts, type KeyPair } from '../../pki/certificate.ts';
-import { secretFieldText, encodeSecretData, issuerFirstBundleOf, keyPairOf } from '../../pki/secret-data.ts';
+import { firstCertificateOf, splitPEMCertificates, certificateFacts, type KeyPair } from '../../pki/certificate.ts';
+import {
+  secretFieldText,
+  encodeSecretData,
+  issuerFirstBundleOf,
+  keyPairOf,
+  tlsFilesOf,
+} from '../../pki/secret-data.ts';
 import { issueAuthority, issueLeaf } from '../../pki/issue.ts';
+import { readSuppliedAuthority } from '../../pki/supplied-authority.ts';
 import { rfc3339 } from '../../values/time.ts';
 import type { ObservedWithKeys } from './observe.ts';
 import { certManagerCertificateKind, desiredCertificateSpec } from './cert-manager.ts';
@@ -26,7 +33,7 @@ import {
   certificateRefusalOf,
 } from './stored.ts';
 import { beginTrial, endTrial, passTrial, triggerKubeletSync } from './trial-io.ts';
-import type { TlsSide } from './wanted.ts';
+import { wantedLeaves, type TlsSide } from './wanted.ts';
 import {
   nameAndNamespaceOf,
   clusterOwnedMetadata,
@@ -77,7 +84,7 @@ async function changeAuthority(
   { side, step }: StepOf<'ChangeAuthority'>,
 ): Promise<unknown> {
   const secret = seen.stored.authorities[side];
-  if (step === 'Prepare') return writeAuthority(kube, seen, side, await prepareNextAuthority(seen, side));
+  if (step === 'Prepare') return prepareNextAuthority(kube, seen, side);
   if (secret === undefined) throw new Bug(`no Secret of the ${side} CA for the step ${step}`);
   if (step === 'Forget') return writeAuthority(kube, seen, side, { 'former.crt': '' });
   return writeAuthority(kube, seen, side, promoteNextAuthority(secret), {
@@ -85,32 +92,36 @@ async function changeAuthority(
   });
 }
 
-/** The Secret entries for the next CA: a usable one that a person has written there, or else a new one. */
-async function prepareNextAuthority(
-  { observed, stored }: ObservedWithKeys,
-  side: TlsSide,
-): Promise<Record<string, string>> {
-  const { now, cluster, authorities } = observed;
-  const { issuer, bundle, isChanged } = authorities[side];
-  const theirs = isChanged === true ? keyPairOf(stored.authorities[side]?.data, 'tls') : undefined;
+/** Writes the next CA: a usable one that a person has written into the Secret, or else a new one. */
+async function prepareNextAuthority(kube: Kube, seen: ObservedWithKeys, side: TlsSide): Promise<unknown> {
+  const { now, cluster, authorities } = seen.observed;
+  const { issuer, bundle } = authorities[side];
+  const { found: supplied, why = '' } = await suppliedAuthorityOf(seen, side);
   // The name shows which CA a certificate comes from, so each CA has its own.
   const commonName = `${cluster.metadata?.name ?? ''} ${side} CA ${randomBytes(4).toString('hex')}`;
-  const next =
-    (theirs && usableAuthority(theirs, now)) ??
-    (await issueAuthority(commonName, { startsAt: now - certificateBackdateMs, endsAt: now + caLifetimeMs }));
-  const { digest } = certificateFacts(next.certificate) ?? {};
+  const lifetime = { startsAt: now - certificateBackdateMs, endsAt: now + caLifetimeMs };
+  const next = supplied ?? (await issueAuthority(commonName, lifetime));
+  const { digest = '' } = { ...certificateFacts(next.certificate) };
   const former = splitPEMCertificates(bundle).filter((block) => certificateFacts(block)?.digest !== digest);
   const rest = issuer === undefined ? { ...emptyKeyPair, 'former.crt': former.join('') } : {};
-  return { ...rest, 'next.crt': next.certificate, 'next.key': next.key };
+  const notes = { [annotations.refusedCA]: why, ...(supplied && { [annotations.suppliedCA]: digest }) };
+  return writeAuthority(kube, seen, side, { ...rest, 'next.crt': next.certificate, 'next.key': next.key }, notes);
 }
 
-/**
- * The CA that a person has written into the Secret, if it is usable. It can be any certificate, and one that expires
- * soon would be replaced at once.
- */
-function usableAuthority(pair: KeyPair, now: number): KeyPair | undefined {
-  const facts = certificateFacts(pair.certificate);
-  return facts === undefined || facts.startsAt > now || isCAExpiring(facts, now) ? undefined : toUsableCA(pair);
+/** The CA that a person has written into the Secret, or why another one replaces it. Empty if there is none. */
+async function suppliedAuthorityOf(
+  { observed: o, stored }: ObservedWithKeys,
+  side: TlsSide,
+): Promise<{ readonly found?: KeyPair; readonly why?: string }> {
+  const { data, metadata } = { ...stored.authorities[side] };
+  const { issuer } = o.authorities[side];
+  if (issuer !== undefined) {
+    const why = isCAExpiring(issuer, o.now) ? 'it expires within two years' : 'an EtcdOperation asks for another CA';
+    return issuer.digest === metadata?.annotations?.[annotations.suppliedCA] ? { why } : {};
+  }
+  if (secretFieldText(data, 'tls.crt') === '') return {};
+  const names = wantedLeaves(o.cluster, o.domain).flatMap((leaf) => (leaf.side === side ? leaf.names : []));
+  return readSuppliedAuthority(tlsFilesOf(data), names, o.now);
 }
 
 /** Empty `tls.crt` and `tls.key` entries. Kubernetes demands these fields in a TLS Secret. */
@@ -126,7 +137,7 @@ function promoteNextAuthority(secret: Secret): Record<string, string> {
     'next.crt': '',
     'next.key': '',
     'former.crt': joinPemBundles(
-      keyPairOf(secret.data, 'tls')?.certificate ?? '',
+      firstCertificateOf(keyPairOf(secret.data, 'tls')?.certificate ?? ''),
       secretFieldText(secret.data, 'former.crt'),
     ),
   };
@@ -159,8 +170,12 @@ async function nextPair(
   const { commonName, names } = leaf;
   const lifetime = { startsAt: now - certificateBackdateMs, endsAt: now + certificateDurationMs(observed) };
   const pair = await issueLeaf(authority, { commonName, names, ...lifetime });
-  return { 'tls.crt': pair.certificate, 'tls.key': pair.key };
+  // A client that knows only the root needs the CAs in between.
+  const between = splitPEMCertificates(leaf.name === 'server' ? authority.certificate : '').filter(isIntermediate);
+  return { 'tls.crt': pair.certificate + between.join(''), 'tls.key': pair.key };
 }
+
+const isIntermediate = (block: string): boolean => certificateFacts(block)?.subject !== certificateFacts(block)?.issuer;
 
 /** Creates or updates the cert-manager Certificate for the members' server certificate. */
 function requestFromCertManager(kube: Kube, seen: ObservedWithKeys, { leaf }: StepOf<'Request'>): Promise<unknown> {
@@ -222,6 +237,7 @@ function publishTrustBundle(
     ...(endsAt === undefined ? {} : { [annotations.certificatesEnd]: endsAt }),
     ...(trustingSince === undefined ? {} : { [annotations.trustingSince]: trustingSince }),
     [annotations.serverNames]: published.serverNames ?? '',
+    [annotations.refusedCA]: published.refusedCA ?? '',
     [annotations.rotationNotice]: serializeRotationNotice(notice),
     [annotations.certificateUsers]: users.join(),
     [annotations.certificateProblems]: problems.join('\n'),

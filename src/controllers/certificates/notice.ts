@@ -13,8 +13,8 @@ import {
   switchDeadline,
   type ReloadDeadline,
 } from './deadlines.ts';
-import type { ObservedCertificates } from './observed.ts';
-import { certificateUsers, sidesInUse } from './wanted.ts';
+import type { ObservedCertificates, PublishedTrust } from './observed.ts';
+import { certificateUsers, sidesInUse, type TlsSide } from './wanted.ts';
 
 /**
  * The status notice about the nearest deadline of a CA rotation. Undefined if no application has to reload its
@@ -67,3 +67,11 @@ function reloadAdvice({ cluster, users = [] }: ObservedCertificates, file: strin
 /** The kubectl command that sets or removes the annotation that holds a cluster's CA rotation. */
 const annotateCommand = ({ cluster: { metadata } }: ObservedCertificates, change: string): string =>
   `\`kubectl -n ${metadata?.namespace ?? ''} annotate ${etcdClusters.plural}.${group}/${metadata?.name ?? ''} ${annotations.holdCARotation}${change}\``;
+
+/** Says which supplied CA the operator has replaced by one of its own, and why. */
+export function refusedCAOf(o: ObservedCertificates, sides: readonly TlsSide[]): Pick<PublishedTrust, 'refusedCA'> {
+  const side = sides.find((each) => o.authorities[each].refusal !== undefined);
+  if (side === undefined) return {};
+  const secret = tlsNames(o.cluster.metadata?.name ?? '')[`${side}Authority`];
+  return { refusedCA: `The operator replaces your CA in Secret ${secret}: ${o.authorities[side].refusal ?? ''}.` };
+}

@@ -117,6 +117,10 @@ export interface ObservedAuthority extends CAState {
   readonly isChanged?: true;
   /** All CAs that members are to trust, as PEM. */
   readonly bundle: string;
+  /** The CAs above an intermediate CA, as PEM. Applications get them, and members do not. */
+  readonly chains: string;
+  /** Why the operator has replaced a CA that a person has supplied. */
+  readonly refusal?: string;
   /** UIDs of the owners of the Secret. */
   readonly owners: readonly string[];
 }
@@ -149,4 +153,6 @@ export interface PublishedTrust {
   /** Users of etcd that have a certificate, or are about to get one. Sorted. */
   readonly users: readonly string[];
   readonly notice: RotationNotice | undefined;
+  /** Which supplied CA the operator has replaced, and why. */
+  readonly refusedCA?: string;
 }

@@ -4,6 +4,7 @@ import { nextCARotationStep, type CAState, type CARotationStep } from '../../pki
 import {
   splitPEMCertificates,
   certificateFacts,
+  parentsOf,
   parseCertificateBundle,
   type CertificateFacts,
 } from '../../pki/certificate.ts';
@@ -21,7 +22,7 @@ import {
   reissueDeadline,
   switchDeadline,
 } from './deadlines.ts';
-import { rotationNoticeOf } from './notice.ts';
+import { refusedCAOf, rotationNoticeOf } from './notice.ts';
 import type { ObservedLeaf, ObservedCertificates, PublishedTrust } from './observed.ts';
 import { haveClientsReloaded, nextPropagationEnd, secretPropagationMs } from './propagation.ts';
 import { joinPemBundles } from './stored.ts';
@@ -281,7 +282,7 @@ export function caBundleForLeaf(o: ObservedCertificates, { side }: DesiredLeafSe
   const own = o.authorities[side].bundle;
   if (side === 'peer') return own;
   const { server, client } = o.leaves;
-  const known = joinPemBundles(own, o.issued?.bundle ?? '');
+  const known = joinPemBundles(own, ...parentsOfClientCAs(o), o.issued?.bundle ?? '');
   // Some members still show the former certificate, or all do.
   const isShown = (block: string) => certificateFacts(block)?.subject === server?.certificate?.issuer;
   const isChanging = o.now - (server?.writtenAt ?? 0) < secretPropagationMs || keepsFormerCertificate(o);
@@ -290,6 +291,10 @@ export function caBundleForLeaf(o: ObservedCertificates, { side }: DesiredLeafSe
     ...splitPEMCertificates(client?.bundle ?? '').filter((block) => isChanging || isShown(block)),
   );
 }
+
+/** OpenSSL accepts an intermediate CA only with its root. That of a former CA is left only in the client Secret. */
+const parentsOfClientCAs = ({ authorities: { client }, leaves }: ObservedCertificates): readonly string[] =>
+  parentsOf(client.bundle, splitPEMCertificates(client.chains + (leaves.client?.bundle ?? ''))).toSorted();
 
 /**
  * Whether the trust ConfigMap has no CA for this side (peer or client TLS), so that no member uses its certificates
@@ -355,6 +360,7 @@ function publishable(o: ObservedCertificates, sides: readonly TlsSide[]): Publis
     users,
     notice: rotationNoticeOf(o),
     ...publishedServerNames(o, client),
+    ...refusedCAOf(o, sides),
   };
 }
 

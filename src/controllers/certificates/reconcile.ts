@@ -180,7 +180,7 @@ function stepMessageOf(o: ObservedCertificates, step: CertificateStep): string |
   if (step.kind === 'Copy') return `Members get the new certificate in Secret ${step.leaf.secret}.`;
   if (step.kind !== 'ChangeAuthority') return undefined;
   if (o.authorities[step.side].isChanged === true)
-    return `Somebody has changed Secret ${nameOfAuthority(o, step.side)}. Its CA issues certificates when all members trust it. If the key is not ECDSA P-256, or the CA expires within two years, the operator creates another.${step.side === 'client' ? ' Applications must read ca.crt again.' : ''}`;
+    return `Somebody has changed Secret ${nameOfAuthority(o, step.side)}. Its CA issues certificates when all members trust it. If the operator cannot use it, it creates another, and the status says why.${step.side === 'client' ? ' Applications must read ca.crt again.' : ''}`;
   return `${authorityMessages[step.step]} (connections ${step.side === 'peer' ? 'between members' : 'with clients'}).`;
 }
 

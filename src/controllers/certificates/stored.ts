@@ -11,7 +11,7 @@ import {
   type CertificateFacts,
   type KeyPair,
 } from '../../pki/certificate.ts';
-import { caBundleOf, secretFieldText, keyPairOf, type SecretData } from '../../pki/secret-data.ts';
+import { caBundleOf, caChainsOf, secretFieldText, keyPairOf, type SecretData } from '../../pki/secret-data.ts';
 import { hash } from '../../values/hash.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -57,10 +57,11 @@ export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesI
   const [issuer, next] = [keyPairOf(data, 'tls'), keyPairOf(data, 'next')].map(certificateOfPair);
   const owners = (metadata?.ownerReferences ?? []).map(({ uid }) => uid);
   const isLost = issuer === undefined && next === undefined;
-  if (isLost || !isTrusted(issuer, inUse) || !hasIssuer(data, inUse))
+  if (isLost || !isAccepted(issuer, data, inUse))
     return {
       former: parseCertificateBundle(inUse.bundle),
       bundle: inUse.bundle,
+      chains: '',
       owners,
       ...(isLost ? {} : { isChanged: true }),
     };
@@ -69,11 +70,16 @@ export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesI
     issuer,
     next,
     former,
-    ...formerUntilOf(metadata),
-    bundle: caBundleOf(data),
+    ...authorityNotesOf(metadata),
+    bundle: caBundleOf(data, inUse.bundle),
+    chains: caChainsOf(data),
     owners,
   });
 }
+
+/** Whether the CA needs no check and no rotation. One that a person supplies for a new cluster has no `next.crt` yet. */
+const isAccepted = (issuer: CertificateFacts | undefined, data: SecretData, inUse: AuthoritiesInUse): boolean =>
+  isTrusted(issuer, inUse) && hasIssuer(data, inUse) && (inUse.bundle !== '' || data?.['next.crt'] !== undefined);
 
 /** Whether every member trusts the CA. Only such a CA issues certificates. */
 const isTrusted = (issuer: CertificateFacts | undefined, { trusted }: AuthoritiesInUse): boolean =>
@@ -81,14 +87,13 @@ const isTrusted = (issuer: CertificateFacts | undefined, { trusted }: Authoritie
 
 /** Whether the Secret of a CA still has the CA that issued the certificates in use. */
 function hasIssuer(data: SecretData, { bundle, issuer }: AuthoritiesInUse): boolean {
-  const kept = parseCertificateBundle(caBundleOf(data)).map(({ digest }) => digest);
+  const kept = parseCertificateBundle(caBundleOf(data, bundle)).map(({ digest }) => digest);
   return parseCertificateBundle(bundle).every(({ subject, digest }) => subject !== issuer || kept.includes(digest));
 }
 
-/** Until when the former CA stays trusted, from the annotation of the CA's Secret. */
-function formerUntilOf(metadata: ObjectMeta | undefined): Pick<ObservedAuthority, 'formerUntil'> {
-  const until = metadata?.annotations?.[annotations.formerUntil];
-  return until === undefined ? {} : { formerUntil: parseTimeMs(until) };
+function authorityNotesOf(metadata: ObjectMeta | undefined): Pick<ObservedAuthority, 'formerUntil' | 'refusal'> {
+  const { [annotations.formerUntil]: until, [annotations.refusedCA]: refusal } = { ...metadata?.annotations };
+  return { ...(until === undefined ? {} : { formerUntil: parseTimeMs(until) }), ...(refusal ? { refusal } : {}) };
 }
 
 /** The parsed certificate of a key pair, if there is one. */
@@ -131,13 +136,14 @@ export function observeLeaf({ metadata, data }: Secret): ObservedLeaf {
 
 /** Parses the trust ConfigMap. Undefined if it has no CA: then it only has problems. */
 export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): PublishedTrust | undefined {
-  const notes = metadata?.annotations ?? {};
+  const notes = { ...metadata?.annotations };
   const { 'peer-ca.crt': peer = '', 'client-ca.crt': client = '' } = data;
   if (peer === '' && client === '') return undefined;
-  const serverNames = notes[annotations.serverNames];
+  const { [annotations.serverNames]: serverNames, [annotations.refusedCA]: refusedCA } = notes;
   return {
     bundles: { peer, client },
     ...(serverNames ? { serverNames } : {}),
+    ...(refusedCA ? { refusedCA } : {}),
     endsAt: notes[annotations.certificatesEnd],
     trustingSince: notes[annotations.trustingSince],
     users: (notes[annotations.certificateUsers] ?? '').split(',').filter((name) => name !== ''),

@@ -11,7 +11,13 @@ import { splitPEMCertificates, certificateFacts, isValidForHost } from '../../pk
 import { unsupportedFormatProblem, pemAsGiven } from '../../pki/files.ts';
 import { isRenewalOverdue } from '../../pki/renewal.ts';
 import { readRevocationLists } from '../../pki/revocation.ts';
-import { secretFieldText, encodeSecretData, secretFieldBytes, type SecretData } from '../../pki/secret-data.ts';
+import {
+  secretFieldText,
+  encodeSecretData,
+  secretFieldBytes,
+  tlsFilesOf,
+  type SecretData,
+} from '../../pki/secret-data.ts';
 import { isRenewalOf, readGoCompatibleCertificates, readServerFiles } from '../../pki/server-files.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { whyNotIssued, type CertManagerCertificate } from './cert-manager.ts';
@@ -132,7 +138,7 @@ async function readIssuedCertificate(
 /** Validates the Secret with another issuer's server certificate, and returns its files or the problem. */
 function parseServerSecret(name: string, { data }: Secret, context: TlsValidationContext): UserProvidedTls {
   const { now, shown } = context;
-  const read = readServerFiles(filesIn(data), {
+  const read = readServerFiles(tlsFilesOf(data), {
     now,
     names: requiredNames(context),
     known: secretFieldText(shown, 'ca.crt'),
@@ -146,16 +152,9 @@ function parseServerSecret(name: string, { data }: Secret, context: TlsValidatio
   };
 }
 
-/** The bytes of `tls.crt`, `tls.key` and `ca.crt` in a Secret. */
-const filesIn = (data: SecretData) => ({
-  'tls.crt': secretFieldBytes(data, 'tls.crt'),
-  'tls.key': secretFieldBytes(data, 'tls.key'),
-  'ca.crt': secretFieldBytes(data, 'ca.crt'),
-});
-
 /** Whether clients reject the certificate that members show, for example because its CA has expired. */
 const isRejectedByClients = (shown: SecretData, now: number): boolean =>
-  'why' in readServerFiles(filesIn(shown), { now, names: [], known: '' });
+  'why' in readServerFiles(tlsFilesOf(shown), { now, names: [], known: '' });
 
 /**
  * The DNS names that a new server certificate from cert-manager or the user must have: the client Service's `.svc`

@@ -26,6 +26,10 @@ export const warningReasons = {
     'The annotation `etcdoperator.dev/hold-ca-rotation` holds a CA rotation, so members still trust the old CA.',
     'Remove the annotation when all applications have reloaded their files.',
   ),
+  SuppliedCAReplaced: warning(
+    'The operator cannot use the CA that you have written into its Secret, and has created one of its own.',
+    'Correct what the message names, and write the CA again. To keep the CA of the operator, remove the annotation `etcdoperator.dev/refused-ca` from the Secret.',
+  ),
   MemberUnchecked: warning(
     'A member has restarted, and the operator cannot compare its data, because it has no user in etcd.',
     'Fix what `status.plan` names. The operator compares the data as soon as etcd accepts it.',

@@ -17,6 +17,8 @@ export interface Certificates extends Authorities {
   readonly trustingSince?: number;
   /** What applications must do for a CA rotation. */
   readonly notice?: RotationNotice;
+  /** Which supplied CA the operator has replaced, and why. */
+  readonly refusedCA?: string;
   /** What people must correct in Secrets that the spec names, as sentences. Absent if there is nothing. */
   readonly problems?: readonly string[];
   /** One of these problems does not end by itself. */
@@ -29,11 +31,12 @@ export interface Certificates extends Authorities {
 export function findTrustedCAs(cluster: string, configMaps: readonly ConfigMap[]): Certificates | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === tlsNames(cluster).trust);
   if (found === undefined) return undefined;
-  const { [annotations.trustingSince]: since } = { ...found.metadata?.annotations };
+  const { [annotations.trustingSince]: since, [annotations.refusedCA]: refusedCA } = { ...found.metadata?.annotations };
   return {
     peer: found.data?.['peer-ca.crt'] ?? '',
     client: found.data?.['client-ca.crt'] ?? '',
     ...(since === undefined ? {} : { trustingSince: parseTimeMs(since) }),
+    ...(refusedCA ? { refusedCA } : {}),
     ...parseCertificateAnnotations(found.metadata?.annotations),
   };
 }

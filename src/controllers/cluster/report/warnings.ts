@@ -1,4 +1,5 @@
 // Risks that last, and stop nothing. They follow the waits in `status.plan.also`, and the cluster stays Ready. Pure.
+import { annotations } from '../../../crd/labels.ts';
 import { supportsRevisionJump } from '../../../etcd/restore.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
 import { isVersionAtLeast, leasesSurviveStallFrom, minors } from '../../../etcd/versions.ts';
@@ -9,6 +10,7 @@ import { voterVersions, formatMemberNames } from '../assess/members.ts';
 import { currentTLS } from '../assess/tls.ts';
 import { isClusterBeingDeleted } from '../assess/wanted.ts';
 import { clientServiceName } from '../desired/names.ts';
+import { usesTLS } from '../desired/tls.ts';
 import { grantWarnings } from '../gates/auth/grants.ts';
 import { policyWarnings } from '../gates/network-policy.ts';
 import { lineBreakWarnings, unusablePasswordWarnings } from '../gates/auth/passwords.ts';
@@ -44,6 +46,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   uncheckedMemberWarning,
   crashWarning,
   caRotationWarning,
+  suppliedCAWarning,
   unmovedServiceWarnings,
   formerTenantsWarning,
   growthWarning,
@@ -91,6 +94,15 @@ function noClientServiceWarning(o: Observed): Warning | undefined {
  */
 function caRotationWarning({ certificates, members }: Observed): Warning | undefined {
   return members.some((m) => currentTLS(m).client !== 'Off') ? certificates?.notice : undefined;
+}
+
+function suppliedCAWarning({ certificates, members }: Observed): Warning | undefined {
+  if (certificates?.refusedCA === undefined || !members.map(currentTLS).some(usesTLS)) return undefined;
+  return {
+    reason: 'SuppliedCAReplaced',
+    message: certificates.refusedCA,
+    action: `Write a usable CA into the Secret. To keep that of the operator, remove the annotation ${annotations.refusedCA} from it.`,
+  };
 }
 
 /** Warns of starts that the operator cannot compare, and does not wait for. */
