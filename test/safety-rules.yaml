@@ -81,6 +81,13 @@ test/unit/controllers/certificates/reconcile.test.ts:
   - the next CA issues certificates before the former one ends
   - keys stay out of the record of a look
   - Secrets of others are never overwritten
+test/unit/controllers/certificates/peer-issuer.test.ts:
+  - members that trust another issuer refuse the certificate of another cluster
+  - all members have the exclusive name before one demands it
+  - all members trust a CA before one shows a peer certificate of it
+  - a wrong peer certificate stops at one member
+  - no revocation list refuses a certificate that a member has
+  - no member restarts with an expired peer certificate
 test/unit/controllers/certificates/supplied-ca.test.ts:
   - members trust an intermediate CA, and never its root
 test/unit/controllers/certificates/trial.test.ts:

@@ -69,6 +69,12 @@ export const annotations = {
   /** On a Pod: the CAs that its etcd trusts, as PEM. They are files in the container. */
   peerAuthorities: `${group}/peer-authorities`,
   clientAuthorities: `${group}/client-authorities`,
+  /** On a Pod: how many CAs at the end of `peerAuthorities` are those of `tls.peer.issuer`. Absent: none. */
+  peerIssuerCAs: `${group}/peer-issuer-cas`,
+  /** On a Pod: `true` if its etcd checks peers against a revocation list. */
+  peerRevocationList: `${group}/peer-revocation-list`,
+  /** On the ConfigMap with the CAs: a `PeerTrust` as JSON. */
+  peerTrust: `${group}/peer-trust`,
   /** On the ConfigMap with the CAs: when the first certificate expires. */
   certificatesEnd: `${group}/certificates-end`,
   /**

@@ -13,8 +13,10 @@ export const tlsNames = (cluster: string) => ({
   login: `${cluster}-operator-login`,
   /** Exists only while this member tries the next certificate. */
   trial: (member: string) => `${member}-trial-tls`,
+  peerTrial: (member: string) => `${member}-peer-trial-tls`,
   /** What cert-manager issues for the members. */
   issued: `${cluster}-server-issued`,
+  peerIssued: `${cluster}-peer-issued`,
   /** For applications. */
   client: `${cluster}-client-tls`,
   /** For applications that are this user of etcd. */
@@ -22,6 +24,13 @@ export const tlsNames = (cluster: string) => ({
   /** The ConfigMap with the CAs that members trust. */
   trust: `${cluster}-trust`,
 });
+
+/**
+ * The name that members demand of each other while they trust a CA of another issuer. No wildcard in a peer or server
+ * certificate of any cluster matches it.
+ */
+export const exclusivePeerName = (cluster: string, namespace: string, domain: string): string =>
+  `${cluster}.peer-identity.${namespace}.svc.${domain}`;
 
 /** The key with the password: in the Secret of the operator, and in that of an agent. */
 export const operatorPasswordKey = 'password';

@@ -33,6 +33,8 @@ export interface TLSOptions extends MemberTLS {
    * connection.
    */
   readonly revocationList?: string | undefined;
+  /** The same for peers. Only the member that accepts a connection reads it. */
+  readonly peerRevocationList?: string | undefined;
   readonly minVersion?: string | undefined;
   readonly cipherSuites?: readonly string[] | undefined;
 }
@@ -79,7 +81,8 @@ export const unsupportedTLSWarnings = (version: string, tls: TLSOptions | undefi
     : [`etcd has no "tls-min-version" before 3.4.25: left out for ${version}.`];
 
 /** The etcd flags for peer TLS. */
-function peerArguments({ peer, peerFolder, peerAuthorities, peerName }: TLSOptions): Record<string, string> {
+function peerArguments(tls: TLSOptions): Record<string, string> {
+  const { peer, peerFolder, peerAuthorities, peerName, peerRevocationList } = tls;
   if (peer === 'Off') return {};
   return {
     'peer-cert-file': `${peerFolder}/tls.crt`,
@@ -87,6 +90,7 @@ function peerArguments({ peer, peerFolder, peerAuthorities, peerName }: TLSOptio
     'peer-trusted-ca-file': peerAuthorities,
     'peer-client-cert-auth': 'true',
     'peer-cert-allowed-hostname': peerName,
+    ...(peerRevocationList === undefined ? {} : { 'peer-crl-file': peerRevocationList }),
   };
 }
 

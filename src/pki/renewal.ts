@@ -18,7 +18,7 @@ export interface LeafRequirements {
 }
 
 /** Why a certificate must be issued again. */
-export type RenewalReason = 'Missing' | 'NewIssuer' | 'NewNames' | 'EndsSoon' | 'NotValidYet';
+export type RenewalReason = 'Missing' | 'NewIssuer' | 'NewNames' | 'EndsSoon' | 'NotValidYet' | 'Revoked';
 
 /** Why the certificate must be issued again. Undefined: it stays. */
 export function renewalReasonOf(

@@ -1,7 +1,8 @@
 // Parses user-supplied certificate revocation lists (CRLs). etcd reads one list, and refuses all clients if it cannot.
 // Pure.
 import { encodeDER, parseDER, derChildrenOf, type DERElement } from './der.ts';
-import { decodePEMText } from './files.ts';
+import { parseCertificateFields } from './fields.ts';
+import { decodePEMText, readCertificates } from './files.ts';
 
 /** Merges all CRLs of a file into one in DER. Undefined if some version of etcd could not read one of them. */
 export async function readRevocationLists(file: Buffer): Promise<Buffer | undefined> {
@@ -42,6 +43,25 @@ const isExtensions = ({ tag }: DERElement): boolean => tag === 0xa0;
 const crlFieldsOf = (list: Buffer): readonly DERElement[] => derChildrenOf(derChildrenOf(parseDER(list)[0])[0]);
 /** The DER entries of the revoked certificates in a certificate revocation list. */
 const revokedEntriesOf = (list: Buffer): readonly DERElement[] => derChildrenOf(crlFieldsOf(list).find(isEntries));
+
+/** The serial numbers in a CRL, in the form of `serialNumbersOf`. `list`: DER as base64. */
+export const revokedSerialNumbers = (list: string | undefined): readonly string[] =>
+  revokedEntriesOf(Buffer.from(list ?? '', 'base64')).map((entry) => magnitudeOf(derChildrenOf(entry)[0]));
+
+/** The serial numbers of a certificate and of its chain. etcd refuses a peer if any of them is in its list. */
+export const serialNumbersOf = (pem: string): readonly string[] => {
+  const read = readCertificates(Buffer.from(pem));
+  return 'why' in read ? [] : read.found.map((each) => magnitudeOf(parseCertificateFields(each).serial));
+};
+
+/** A DER integer without its sign, in hexadecimal: etcd compares only that. */
+function magnitudeOf(integer: DERElement | undefined): string {
+  const hex = integer?.content.toString('hex') ?? '';
+  return BigInt.asIntN(4 * hex.length, BigInt(`0x0${hex}`))
+    .toString(16)
+    .replace('-', '');
+}
+
 /** Wraps DER elements in a SEQUENCE. */
 const sequenceOf = (parts: readonly DERElement[]): DERElement => ({
   tag: sequenceTag,

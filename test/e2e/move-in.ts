@@ -3,6 +3,8 @@
 import { openApi } from '../support/e2e/api.ts';
 import { startApiserverOver } from '../support/environments/apiserver.ts';
 import { siteOf } from '../support/connect/in-namespace.ts';
+import { peerFiles } from '../support/builders/company-pki.ts';
+import { createSecret } from '../support/e2e/s3.ts';
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { configMapKind } from '../support/e2e/kinds.ts';
@@ -91,6 +93,27 @@ const fromOutside: Scenario = {
   },
 };
 
+/** The feeder is a peer of the members, so it needs their certificate and its CA. */
+const withPeerIssuer: Scenario = {
+  name: 'move-in-peer-secret',
+  level: 'full',
+  builds: ['etcd-3.4'],
+  group: 'namespace',
+  onlyLocal: true,
+  async run(run) {
+    const source = await startExternalEtcd(run, 23780);
+    await createSecret(run, 'theirs', peerFiles(standbyName, run.namespace));
+    const peer = { mode: 'Require', issuer: { type: 'Secret', secretName: 'theirs' } } as const;
+    const spec = { size: 3, storage: { size: '5Gi' }, tls: { peer }, ...following(source.urls, 'etcd') };
+    await move(
+      run,
+      source,
+      () => applyCluster(run, standbyName, spec),
+      () => source.stop(),
+    );
+  },
+};
+
 /** A kube-apiserver uses the source too. */
 const fromOurs: Scenario = {
   name: 'move-in-apiserver',
@@ -149,4 +172,4 @@ async function underWatch(run: ScenarioRun, kubeconfig: string, work: () => Prom
   run.logProgress(`the watch has all ${created.length} objects`);
 }
 
-export const moveIn = [fromBitnami, fromTLS, fromOutside, fromOurs];
+export const moveIn = [fromBitnami, fromTLS, fromOutside, withPeerIssuer, fromOurs];

@@ -95,6 +95,7 @@ import { sideBySide } from './side-by-side.ts';
 import { slowRollout, wrongSpecStops } from './slow-starts.ts';
 import { snapshot, snapshotInS3 } from './snapshot.ts';
 import { standby } from './standby.ts';
+import { peerIssuer, peerSecret } from './peer-issuer.ts';
 import { sidecars } from './sidecars.ts';
 import { tlsRenewed } from './tls-renewed.ts';
 import { snapshotsAfterRotation } from './snapshot-rotation.ts';
@@ -140,6 +141,8 @@ export const scenarios: readonly Scenario[] = [
   quorumLost,
   tlsFromSecret,
   tlsRenewed,
+  peerIssuer,
+  peerSecret,
   sidecars,
   users,
   usersByHand,

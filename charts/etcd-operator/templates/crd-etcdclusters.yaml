@@ -1002,7 +1002,7 @@ spec:
                       description: "Take a snapshot before the version changes, and wait for it. IfDestination: if backup.destination is set. Default: IfDestination."
                       default: IfDestination
                 tls:
-                  description: "Encryption. The operator issues all certificates, and renews them without a restart. Default: no encryption."
+                  description: "Encryption. By default the operator issues all certificates. A renewal needs no restart. Default: no encryption."
                   x-kubernetes-validations:
                     - rule: "!has(self.minVersion) || self.minVersion != 'TLS1.3' || !has(self.cipherSuites)"
                       message: tls.cipherSuites has no effect with TLS1.3, and etcd refuses both together. Remove one of them
@@ -1039,7 +1039,7 @@ spec:
                           description: "Over https, etcd accepts only clients with a certificate. The Secret in status.tls.clientSecret has one. With false and auth.enabled, a password is enough. Default: true."
                           default: true
                         issuer:
-                          description: Who issues the certificate of the members for clients. Certificates between members always come from the operator.
+                          description: Who issues the certificate of the members for clients.
                           default:
                             type: Operator
                           x-kubernetes-validations:
@@ -1140,6 +1140,61 @@ spec:
                             - Require
                           description: "Disabled: http. Require: https, with certificates on both sides. Default: Disabled."
                           default: Disabled
+                        issuer:
+                          description: "Who issues the certificate between members. Whoever gets one with the same names from this issuer can read and write all data. Another CA restarts the members, a renewal does not. Default: the operator."
+                          x-kubernetes-validations:
+                            - rule: (self.type == 'CertManager') == has(self.issuerRef) && (self.type == 'Secret') == has(self.secretName)
+                              message: tls.peer.issuer needs issuerRef with type CertManager, secretName with type Secret, and neither with Operator
+                          type: object
+                          properties:
+                            type:
+                              type: string
+                              enum:
+                                - Operator
+                                - CertManager
+                                - Secret
+                              description: "Operator: the operator itself. CertManager: an issuer of cert-manager. Secret: you, in a Secret. Default: Operator."
+                              default: Operator
+                            issuerRef:
+                              description: "For CertManager: the issuer."
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  maxLength: 253
+                                  description: Name of the issuer.
+                                kind:
+                                  type: string
+                                  maxLength: 253
+                                  description: "Issuer or ClusterIssuer. Default: Issuer."
+                                  default: Issuer
+                                group:
+                                  type: string
+                                  maxLength: 253
+                                  description: "The API group of the issuer. Default: cert-manager.io."
+                                  default: cert-manager.io
+                              required:
+                                - name
+                            secretName:
+                              type: string
+                              maxLength: 253
+                              description: "For Secret: the Secret with tls.crt, tls.key, and the CA in ca.crt. The certificate needs the usages server auth and client auth, and the names CLUSTER.peer-identity.NAMESPACE.svc.cluster.local and *.NAMESPACE.svc.cluster.local."
+                          x-kubernetes-map-type: atomic
+                        revocationListSecret:
+                          description: The list of peer certificates that are refused, as PEM. A change of the list restarts no member. A list that revokes the certificate of the members waits for its renewal.
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              description: Name of a Secret in the same namespace.
+                            key:
+                              type: string
+                              maxLength: 253
+                              description: "The key in the Secret. Default: ca.crl."
+                              default: ca.crl
+                          required:
+                            - name
                     minVersion:
                       type: string
                       enum:

@@ -139,7 +139,10 @@ export class RaftTransport implements Disposable {
 
   async #receive(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
     const { socket, method, url = '' } = request;
-    if (socket instanceof TLSSocket && socket.getPeerX509Certificate()?.checkHost(this.#tls.peerName) === undefined)
+    if (
+      socket instanceof TLSSocket &&
+      socket.getPeerX509Certificate()?.checkHost(this.#tls.peerName, { subject: 'never' }) === undefined
+    )
       return void response.writeHead(401).end();
     // Members prefer streams, and send single requests while they have none. After a refusal they would connect again
     // ten times a second.

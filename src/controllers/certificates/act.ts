@@ -1,5 +1,6 @@
 // Executes the steps of a certificate plan. Each writes one Secret or ConfigMap, except in a trial.
 import { randomBytes } from 'node:crypto';
+import { serializePeerTrust } from '../../crd/helpers/peer-trust.ts';
 import { serializeRotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -31,9 +32,11 @@ import {
   certificateMetadataOf,
   ownerIdentityOf,
   certificateRefusalOf,
+  storedForSide,
 } from './stored.ts';
 import { beginTrial, endTrial, passTrial, triggerKubeletSync } from './trial-io.ts';
-import { wantedLeaves, type TlsSide } from './wanted.ts';
+import { needsPeerProbes } from './peer-plan.ts';
+import { issuedSecretName, wantedLeaves, type DesiredLeafSecret, type TlsSide } from './wanted.ts';
 import {
   nameAndNamespaceOf,
   clusterOwnedMetadata,
@@ -57,11 +60,11 @@ const stepExecutors: StepExecutors = {
   KeepAuthority: (kube, seen, { side }) => writeAuthority(kube, seen, side, {}),
   Issue: writeNextPair,
   BringBack: (kube, seen, { leaf }) => writeLeaf(kube, seen, leaf, tlsPairDataOf(seen.stored.lost[leaf.name])),
-  WriteBundle: (kube, seen, { leaf }) => writeLeaf(kube, seen, leaf, {}),
+  WriteBundle: (kube, seen, { leaf }) => writeAndSync(kube, seen, leaf, {}),
   Publish: publishTrustBundle,
   Delete: deleteLeafSecret,
   Copy: writeNextPair,
-  BeginTrial: async (kube, seen, { member, due }) => beginTrial(kube, seen, member, await nextPair(seen, due)),
+  BeginTrial: async (kube, seen, step) => beginTrial(kube, seen, step, await nextPair(seen, step.due)),
   PassTrial: passTrial,
   EndTrial: endTrial,
   Request: requestFromCertManager,
@@ -152,9 +155,22 @@ const formerAuthorityDeadline = ({ observed }: ObservedWithKeys): string =>
 
 /** Writes a newly issued or copied certificate and its key into a leaf's Secret. */
 async function writeNextPair(kube: Kube, seen: ObservedWithKeys, step: NextPairStep): Promise<void> {
-  await writeLeaf(kube, seen, step.leaf, await nextPair(seen, step));
+  await writeAndSync(kube, seen, step.leaf, await nextPair(seen, step));
   // Without a trial, clients possibly wait for it.
   if (step.leaf.name === 'server') await triggerKubeletSync(kube, seen.stored.members, seen.observed.now);
+}
+
+/** Writes a leaf's Secret. The kubelets hear of it at once if a change of the peer issuer or list waits for them. */
+async function writeAndSync(
+  kube: Kube,
+  seen: ObservedWithKeys,
+  leaf: DesiredLeafSecret,
+  pair: Record<string, string>,
+): Promise<void> {
+  const { observed, stored } = seen;
+  await writeLeaf(kube, seen, leaf, pair);
+  if (leaf.name === 'peer' && needsPeerProbes(observed))
+    await triggerKubeletSync(kube, stored.peer.members, observed.now);
 }
 
 /** A leaf's next `tls.crt` and `tls.key`: issued by the operator's CA, or copied from another issuer's Secret. */
@@ -162,7 +178,7 @@ async function nextPair(
   { observed, stored }: ObservedWithKeys,
   { kind, leaf }: NextPairStep,
 ): Promise<Record<string, string>> {
-  if (kind === 'Copy') return tlsPairDataOf(stored.issued);
+  if (kind === 'Copy') return tlsPairDataOf(storedForSide(stored, leaf.side).issued);
   const secret = stored.authorities[leaf.side];
   const authority = keyPairOf(secret?.data, 'tls');
   if (authority === undefined) throw new Bug(`no CA for ${leaf.secret}`);
@@ -177,17 +193,17 @@ async function nextPair(
 
 const isIntermediate = (block: string): boolean => certificateFacts(block)?.subject !== certificateFacts(block)?.issuer;
 
-/** Creates or updates the cert-manager Certificate for the members' server certificate. */
+/** Creates or updates the cert-manager Certificate for a certificate of the members. */
 function requestFromCertManager(kube: Kube, seen: ObservedWithKeys, { leaf }: StepOf<'Request'>): Promise<unknown> {
   const { cluster } = seen.observed;
   const spec = desiredCertificateSpec(cluster, leaf);
-  const found = seen.stored.request;
+  const found = storedForSide(seen.stored, leaf.side).request;
   if (found !== undefined)
     return kube.patch(certManagerCertificateKind, nameAndNamespaceOf(found), {
       metadata: withPreconditions(found, {}),
       spec,
     });
-  const metadata = clusterOwnedMetadata(seen, tlsNames(cluster.metadata?.name ?? '').issued);
+  const metadata = clusterOwnedMetadata(seen, issuedSecretName(cluster, leaf.side) ?? '');
   return kube.create(certManagerCertificateKind, {
     apiVersion: certManagerCertificateKind.apiVersion,
     kind: certManagerCertificateKind.kind,
@@ -237,6 +253,7 @@ function publishTrustBundle(
     ...(endsAt === undefined ? {} : { [annotations.certificatesEnd]: endsAt }),
     ...(trustingSince === undefined ? {} : { [annotations.trustingSince]: trustingSince }),
     [annotations.serverNames]: published.serverNames ?? '',
+    [annotations.peerTrust]: serializePeerTrust(published.peerTrust),
     [annotations.refusedCA]: published.refusedCA ?? '',
     [annotations.rotationNotice]: serializeRotationNotice(notice),
     [annotations.certificateUsers]: users.join(),

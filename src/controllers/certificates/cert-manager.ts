@@ -1,11 +1,10 @@
 // The Certificate that cert-manager fulfils. Pure.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import { tlsNames } from '../../crd/tls-names.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
 import { isIPAddress } from '../../values/server-name.ts';
 import { parseTimeMs } from '../../values/time.ts';
-import type { DesiredLeafSecret } from './wanted.ts';
+import { issuedSecretName, type DesiredLeafSecret, type TlsSide } from './wanted.ts';
 
 export type CertManagerCertificate = KubeObject & {
   readonly spec?: Readonly<Record<string, unknown>>;
@@ -21,18 +20,18 @@ export const certManagerCertificateKind: Kind<CertManagerCertificate> = {
 
 /** The spec of the cert-manager Certificate for the members. Undefined with another issuer. */
 export function desiredCertificateSpec(
-  { metadata, spec }: EtcdCluster,
-  server: DesiredLeafSecret,
+  cluster: EtcdCluster,
+  leaf: DesiredLeafSecret,
 ): CertManagerCertificate['spec'] | undefined {
-  const { client, duration, renewBefore } = spec.tls ?? {};
-  if (client?.issuer.type !== 'CertManager') return undefined;
-  const addresses = server.names.filter(isIPAddress);
+  const { [leaf.side]: side, duration, renewBefore } = { ...cluster.spec.tls };
+  if (side?.issuer?.type !== 'CertManager') return undefined;
+  const addresses = leaf.names.filter(isIPAddress);
   return {
-    secretName: tlsNames(metadata?.name ?? '').issued,
-    issuerRef: client.issuer.issuerRef,
-    commonName: server.commonName,
-    dnsNames: server.names.filter((name) => !isIPAddress(name)),
-    ipAddresses: addresses,
+    secretName: issuedSecretName(cluster, leaf.side),
+    issuerRef: side.issuer.issuerRef,
+    commonName: leaf.commonName,
+    dnsNames: leaf.names.filter((name) => !isIPAddress(name)),
+    ...(addresses.length > 0 && { ipAddresses: addresses }),
     duration,
     renewBefore,
     privateKey: { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Always' },
@@ -50,9 +49,13 @@ export const hasCertificateSpec = (
 const issuanceTimeoutMs = 300_000;
 
 /** Advice for a cert-manager Certificate whose Secret does not exist. Undefined: it is too early to ask a person. */
-export function whyNotIssued(request: CertManagerCertificate | undefined, now: number): string | undefined {
+export function whyNotIssued(
+  request: CertManagerCertificate | undefined,
+  side: TlsSide,
+  now: number,
+): string | undefined {
   const { metadata, status } = { ...request };
   if (!(now - parseTimeMs(metadata?.creationTimestamp ?? '') >= issuanceTimeoutMs)) return undefined;
   const message = status?.conditions?.find(({ type }) => type === 'Issuing')?.message ?? 'it has no Secret';
-  return `check \`tls.client.issuer.issuerRef\`, and the CertificateRequests (${message.replaceAll(/\s+/g, ' ').slice(0, 70)})`;
+  return `check \`tls.${side}.issuer.issuerRef\`, and the CertificateRequests (${message.replaceAll(/\s+/g, ' ').slice(0, 70)})`;
 }

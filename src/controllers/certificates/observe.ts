@@ -16,7 +16,6 @@ import type { CAState } from '../../pki/authority.ts';
 import { splitPEMCertificates, parseCertificateBundle } from '../../pki/certificate.ts';
 import { caBundleOf } from '../../pki/secret-data.ts';
 import { parseTimeMs } from '../../values/time.ts';
-import { withoutUndefined } from '../../values/without-undefined.ts';
 import { objectKeyOf } from '../runtime/loop.ts';
 import type { UserScopes } from '../shared/cluster-users.ts';
 import { OpenOperations } from '../shared/open-operations.ts';
@@ -26,20 +25,16 @@ import {
   observeAuthority,
   isOwnedBy,
   joinPemBundles,
-  observeLeaf,
   observeOwnedLeaf,
   ownerIdentityOf,
   type AuthoritiesInUse,
   type StoredCertificates,
 } from './stored.ts';
-import {
-  hasCertificateSpec,
-  certManagerCertificateKind,
-  desiredCertificateSpec,
-  type CertManagerCertificate,
-} from './cert-manager.ts';
-import { readUserProvidedTls, type UserProvidedTls, type SecretVersions } from './user-provided.ts';
-import { readStoredCertificates } from './read-stored.ts';
+import { hasCertificateSpec, desiredCertificateSpec } from './cert-manager.ts';
+import { observePeers, peerAuthoritiesOf } from './observe-peers.ts';
+import { needsPeerProbes } from './peer-plan.ts';
+import { externalFieldsOf, readUserProvidedTls, type UserProvidedTls, type SecretVersions } from './user-provided.ts';
+import { readCertManagerCertificate, readStoredCertificates } from './read-stored.ts';
 import { withUserSecrets } from './read-users.ts';
 import { nextServerCertificateStep } from './plan.ts';
 import {
@@ -50,8 +45,8 @@ import {
   probeMembersTls,
   type OpenFreshConnection,
 } from './trial-io.ts';
-import { failedTrialOf } from './trial.ts';
-import { serverLeaf, sidesInUse, stillAdvertised, type TlsSide } from './wanted.ts';
+import { canaryOf, failedTrialOf } from './trial.ts';
+import { issuedSecretName, serverLeaf, sidesInUse, stillAdvertised, type TlsSide } from './wanted.ts';
 import type { CertificateState } from './write.ts';
 
 /** The clients, clock and caches through which the certificates controller observes a cluster. */
@@ -91,22 +86,23 @@ export async function observeCertificates(
   }
   const seen = await readAll(sources, cluster, at);
   const { observed: o } = seen;
-  if (o.trial === undefined && nextServerCertificateStep(o) === undefined) return seen;
-  const members = await probeMembersTls(sources.connectAnew, seen);
-  return { ...seen, observed: { ...o, members, ...withFailedTrial(o) } };
+  const probe = async (side: TlsSide, isNeeded: boolean) =>
+    isNeeded ? probeMembersTls(sources.connectAnew, seen, side) : [];
+  const isChanging = o.trial !== undefined || nextServerCertificateStep(o) !== undefined;
+  const [members, peers] = await Promise.all([probe('client', isChanging), probe('peer', needsPeerProbes(o))]);
+  const failed = [...(isChanging ? failedTrialProblems(o, 'client') : []), ...failedTrialProblems(o, 'peer')];
+  const problems = { problems: [...o.problems, ...failed], needsPerson: o.needsPerson || failed.length > 0 };
+  return { ...seen, observed: { ...o, members, peer: { ...o.peer, members: peers }, ...problems } };
 }
 
-/**
- * The fields that report a failed canary of the next server certificate as a problem for a person. Empty without one.
- */
-function withFailedTrial(o: ObservedCertificates): Partial<ObservedCertificates> {
-  const { member, why } = { ...failedTrialOf(o) };
-  if (member === undefined) return {};
-  const { name: cluster = '' } = { ...o.cluster.metadata };
-  const { type, secretName } = { ...o.cluster.spec.tls?.client.issuer };
-  const source = secretName ?? tlsNames(cluster)[type === 'CertManager' ? 'issued' : 'clientAuthority'];
-  const problem = `Members keep their old certificate: ${member} tried the one from Secret ${source}, and new connections failed (${why?.slice(0, 60) ?? ''}).`;
-  return { problems: [...o.problems, problem], needsPerson: true };
+/** Reports a failed canary of the next certificate. */
+function failedTrialProblems(o: ObservedCertificates, side: TlsSide): readonly string[] {
+  const { member, why = '' } = { ...failedTrialOf(canaryOf(o, side)) };
+  if (member === undefined) return [];
+  const source = issuedSecretName(o.cluster, side) ?? tlsNames(o.cluster.metadata?.name ?? '').clientAuthority;
+  return [
+    `Members keep their old certificate: ${member} tried the one from Secret ${source}, and new connections failed (${why.slice(0, 60)}).`,
+  ];
 }
 
 /** Reads the objects behind a cluster's certificates, and combines them into one observation. */
@@ -119,23 +115,18 @@ async function readAll(
   const [all, request, rotation, podList, claimList] = await readObjects(sources, cluster, at);
   const pods = podList.items.filter((pod) => !hasLeft(pod, claimList.items));
   const { trust, authorities } = all.stored;
-  const trial = await readTrial(kube, at.name, podsWithClientTls(pods));
+  const trial = await readTrial(kube, at.name, podsWithClientTls(pods), 'client');
   const leaves = leavesBeforeTrial(all.stored.leaves, trial);
   const lost = deletedLeaves(cluster, sources.last.get(objectKeyOf(cluster)), leaves);
   sources.last.set(objectKeyOf(cluster), { ...lost, ...leaves });
   const report = parseTrustConfigMap(cluster, trust);
   const { published } = report;
   const before = currentTlsState({ leaves, authorities }, published);
-  const given = await readUserProvidedTls(kube, {
-    cluster,
-    now: now(),
-    domain,
-    pods,
-    request,
-    ...before,
-  });
+  const context = { cluster, now: now(), domain, pods };
+  const given = await readUserProvidedTls(kube, { ...context, request, ...before });
+  const peers = await observePeers(kube, { ...context, current: leaves.peer, published });
   const rest = { leaves, lost, issued: given.issued, request, trial, members: podsWithClientTls(pods) };
-  const stored = withoutUndefined<StoredCertificates>({ ...all.stored, ...rest });
+  const stored = { ...all.stored, ...rest, peer: peers.stored };
   const leavesSeen = observeLeaves(cluster, leaves);
   const seen = observeAuthorities(authorities, { published, pods, leaves: leavesSeen, given });
   const names = { cluster, domain, namesInUse: stillAdvertised(pods, leavesSeen.server?.certificate?.names) };
@@ -147,17 +138,19 @@ async function readAll(
     lost: Object.keys(lost),
     trusted: trustedDigestsBySide(pods, published === undefined ? [] : claimList.items),
     shown: await probeServedIssuers(sources, pods, seen),
-    ...userProvidedFields(given),
+    ...externalFieldsOf(given),
+    ...(given.trustedCAs === undefined ? {} : { trustedCAs: given.trustedCAs }),
+    peer: peers.observed,
     ...rotation,
-    ...observeCertificateTrial(stored),
+    ...observeCertificateTrial(trial, leaves.server),
     members: [],
     isRequested: hasCertificateSpec(request, desiredCertificateSpec(cluster, serverLeaf(names))),
-    ...problemsOf(all.taken, given),
+    ...problemsOf(all.taken, [given, peers.given]),
     ...report,
     owners: ownersOf(cluster, claimList.items),
     taken: all.taken,
   };
-  return { observed: await withUserSecrets(sources, observed), stored, given: given.read };
+  return { observed: await withUserSecrets(sources, observed), stored, given: { ...given.read, ...peers.given.read } };
 }
 
 /** Reads those Kubernetes objects behind a cluster's certificates that do not depend on each other, in parallel. */
@@ -166,7 +159,7 @@ function readObjects(sources: CertificateSources, cluster: EtcdCluster, at: Requ
   const mine = { namespace: at.namespace, labels: { [labels.cluster]: at.name, [labels.clusterUID]: uidOf(cluster) } };
   return Promise.all([
     readStoredCertificates(kube, cluster, domain),
-    readCertManagerCertificate(kube, cluster),
+    readCertManagerCertificate(kube, cluster, 'client'),
     readRotationRequest(sources, at, now()),
     kube.list(podKind, { ...mine, maxBytes: maxClusterListBytes }),
     kube.list(claimKind, { ...mine, maxBytes: maxClusterListBytes }),
@@ -206,10 +199,10 @@ const currentTlsState = (
  */
 function problemsOf(
   taken: readonly string[],
-  given: UserProvidedTls,
+  given: readonly UserProvidedTls[],
 ): Pick<ObservedCertificates, 'problems' | 'needsPerson'> {
-  const problems = [...taken.map(nameConflictMessage), ...given.problems];
-  return { problems, needsPerson: problems.length > (given.isAwaited === true ? 1 : 0) };
+  const problems = [...taken.map(nameConflictMessage), ...given.flatMap((each) => each.problems)];
+  return { problems, needsPerson: problems.length > given.filter(({ isAwaited }) => isAwaited).length };
 }
 
 /** Parses the Secrets of all leaf certificates of a cluster, leaving out the keys. */
@@ -236,15 +229,6 @@ const deletedLeaves = (
 const nameConflictMessage = (object: string): string =>
   `${object} has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.`;
 
-/** The observation's fields for user-provided TLS material: server certificate, trusted CAs and revocation list. */
-function userProvidedFields({ issued, locksNobodyOut = false, trustedCAs, revocationList }: UserProvidedTls) {
-  return {
-    ...(issued === undefined ? {} : { issued: { ...observeLeaf(issued), locksNobodyOut } }),
-    ...(trustedCAs === undefined ? {} : { trustedCAs }),
-    ...(revocationList === undefined ? {} : { revocationList }),
-  };
-}
-
 /** Reads when the newest open RotateCertificates operation of the cluster was created. */
 async function readRotationRequest(
   { kube, operations = new OpenOperations() }: CertificateSources,
@@ -258,22 +242,6 @@ async function readRotationRequest(
     .filter((createdAt) => createdAt <= now);
   return asked.length === 0 ? {} : { rotationAskedAt: Math.max(...asked) };
 }
-
-/**
- * Reads the Certificate, but only where the spec needs cert-manager: without it, Kubernetes does not know this kind.
- */
-const readCertManagerCertificate = async (
-  kube: Kube,
-  { metadata, spec }: EtcdCluster,
-): Promise<CertManagerCertificate | undefined> =>
-  spec.tls?.client.issuer.type === 'CertManager'
-    ? orAbsent(
-        kube.get(certManagerCertificateKind, {
-          namespace: metadata?.namespace ?? '',
-          name: tlsNames(metadata?.name ?? '').issued,
-        }),
-      )
-    : undefined;
 
 /** Reads the EtcdCluster, with defaults. Undefined if it is missing, is being deleted, or needs no certificates. */
 async function clusterWithTLS(kube: Kube, at: Required<Name>): Promise<EtcdCluster | undefined> {
@@ -343,7 +311,8 @@ function authoritiesInUse(
   side: TlsSide,
   { published, pods: running, leaves, given: { trustedCAs = '' } }: AuthorityContext,
 ): AuthoritiesInUse {
-  const known = published?.bundles[side] ?? joinPemBundles(...bundlesOf(running, side));
+  const ofPods = side === 'peer' ? running.map((pod) => peerAuthoritiesOf(pod).own) : bundlesOf(running, side);
+  const known = published?.bundles[side] ?? joinPemBundles(...ofPods);
   return {
     bundle: splitPEMCertificates(known)
       .filter((block) => side === 'peer' || !trustedCAs.includes(block))

@@ -1,4 +1,5 @@
 // One observation of the certificates of a cluster: everything that a decision can use. Keys are not in it.
+import type { PeerTrust } from '../../crd/helpers/peer-trust.ts';
 import type { RotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import type { TLSProbeResult } from '../../etcd/tls-probe.ts';
 import type { CAState } from '../../pki/authority.ts';
@@ -6,27 +7,17 @@ import type { CertificateFacts } from '../../pki/certificate.ts';
 import type { LeafName, ServerNameInputs, TlsSide } from './wanted.ts';
 
 /** One observation of a cluster's CAs and certificates, without keys: the input of `planCertificates`. */
-export interface ObservedCertificates extends ServerNameInputs {
+export interface ObservedCertificates extends ServerNameInputs, ExternalCertificate {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
   readonly authorities: Readonly<Record<TlsSide, ObservedAuthority>>;
   readonly leaves: Readonly<Partial<Record<LeafName, ObservedLeaf>>>;
   /** The names of certificates that were deleted, and that the operator still knows. */
   readonly lost: readonly string[];
-  /** The certificate of the members from another issuer than the operator. Absent until there is one. */
-  readonly issued?: ObservedLeaf & {
-    /**
-     * Clients need no time to read its CA: those that accept the certificate of the members accept it too, or none
-     * does.
-     */
-    readonly locksNobodyOut: boolean;
-  };
+  /** The inherited fields are those of the server certificate. */
+  readonly peer: ObservedPeers;
   /** More CAs whose clients are let in, as PEM. Absent while one is missing. */
   readonly trustedCAs?: string;
-  /** Client certificates that are refused, as base64. Absent while there is no list. */
-  readonly revocationList?: string;
-  /** The Certificate for cert-manager is as it should be, or not needed. */
-  readonly isRequested: boolean;
   /** What people must correct, as sentences. */
   readonly problems: readonly string[];
   /** One of them does not end by itself. */
@@ -45,11 +36,6 @@ export interface ObservedCertificates extends ServerNameInputs {
    * member answers.
    */
   readonly shown: Readonly<Record<TlsSide, readonly string[]>>;
-  /** Absent while no member tries a certificate. */
-  readonly trial?: CertificateTrial;
-  readonly failedTrial?: FailedCertificateTrial;
-  /** What a new connection gets at each member. Empty unless their certificate is about to change. */
-  readonly members: readonly MemberTlsProbe[];
   /** When a person last asked for other CAs; milliseconds since the epoch. */
   readonly rotationAskedAt?: number;
   /** The Secrets of its EtcdUsers. Known only while a change of the CAs waits for applications. */
@@ -60,6 +46,33 @@ export interface ObservedCertificates extends ServerNameInputs {
   readonly owners: readonly OwnerIdentity[];
   /** Objects with our names that belong to others. `Kind/name`. */
   readonly taken: readonly string[];
+}
+
+/** What others provide for the server or the peer certificate, and its canary. */
+export interface ExternalCertificate {
+  /** The certificate of the members from another issuer than the operator. Absent until there is a usable one. */
+  readonly issued?: ObservedLeaf & {
+    /** Nobody needs time to read its CA: those that accept the certificate of the members accept it too, or none does. */
+    readonly locksNobodyOut: boolean;
+  };
+  /** Certificates that are to be refused, as base64. Absent while there is no list. */
+  readonly revocationList?: string;
+  /** The Certificate for cert-manager is as it should be, or not needed. */
+  readonly isRequested: boolean;
+  /** Absent while no member tries a certificate. */
+  readonly trial?: CertificateTrial;
+  readonly failedTrial?: FailedCertificateTrial;
+  /** What a new connection gets at each member. Empty unless something is about to change. */
+  readonly members: readonly MemberTlsProbe[];
+}
+
+export interface ObservedPeers extends ExternalCertificate {
+  /** The CAs of another issuer that members are to trust until now, as PEM. */
+  readonly issuerCAs: string;
+  /** For each Pod with peer TLS: whether it trusts such a CA, and so demands the exclusive name. */
+  readonly demandsName: readonly boolean[];
+  /** The serial numbers of the members' certificate and of its chain. */
+  readonly serialNumbers: readonly string[];
 }
 
 /** The CAs and the issuer in the Secret of one EtcdUser, by its status. */
@@ -155,4 +168,5 @@ export interface PublishedTrust {
   readonly notice: RotationNotice | undefined;
   /** Which supplied CA the operator has replaced, and why. */
   readonly refusedCA?: string;
+  readonly peerTrust?: PeerTrust;
 }

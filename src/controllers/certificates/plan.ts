@@ -24,11 +24,22 @@ import {
 } from './deadlines.ts';
 import { refusedCAOf, rotationNoticeOf } from './notice.ts';
 import type { ObservedLeaf, ObservedCertificates, PublishedTrust } from './observed.ts';
+import {
+  awaitsFirstPeerCertificate,
+  isFirstPeerCopyDue,
+  isPeerCertificateRevoked,
+  isPeerCopyDue,
+  issuesPeerCertificate,
+  nextPeerRevocationList,
+  publishedPeerTrust,
+  withExclusiveName,
+} from './peer-plan.ts';
 import { haveClientsReloaded, nextPropagationEnd, secretPropagationMs } from './propagation.ts';
 import { joinPemBundles } from './stored.ts';
 import { sortTrialsLast, withTrial, type CertificateTrialStep } from './trial.ts';
 import {
   certificateUsers,
+  externalPeerLeaf,
   isUserCertificateSecret,
   serverLeaf,
   sidesInUse,
@@ -72,12 +83,17 @@ export function planCertificates(o: ObservedCertificates): readonly CertificateS
   if (o.taken.some((object) => !isUserCertificateSecret(o.cluster, object))) return publishIfChanged(o, o.published);
   const groups = [
     sides.flatMap((side) => authoritySteps(o, side)),
-    sides.includes('client') && !o.isRequested ? [{ kind: 'Request', leaf: serverLeaf(o) } as const] : [],
+    sides.flatMap((side) => requestSteps(o, side)),
     sortTrialsLast(leavesInUse(o).flatMap((leaf) => leafSteps(o, leaf))),
     formerUserLeaves(o).map((leaf) => ({ kind: 'Delete', leaf }) as const),
     publishSteps(o, sides),
   ];
   return groups.find((steps) => steps.length > 0) ?? [];
+}
+
+function requestSteps(o: ObservedCertificates, side: TlsSide): readonly CertificateStep[] {
+  const { isRequested } = side === 'peer' ? o.peer : o;
+  return isRequested ? [] : [{ kind: 'Request', leaf: side === 'peer' ? externalPeerLeaf(o) : serverLeaf(o) }];
 }
 
 /**
@@ -190,11 +206,28 @@ function trustBundleOf({ authorities, trustedCAs }: ObservedCertificates, side: 
  * The next step for one leaf certificate: renews it, restores its deleted Secret, or updates the CA bundle beside it.
  */
 function leafSteps(o: ObservedCertificates, leaf: DesiredLeafSecret): readonly CertificateStep[] {
-  const due = leaf.name === 'server' ? withTrial(o, nextServerCertificateStep) : issueIfDue(o, leaf);
+  const due = nextPairStep(o, leaf);
   if (due !== undefined && due.kind !== 'BeginTrial') return [due];
   if (isLostWithCA(o, leaf)) return [{ kind: 'BringBack', leaf }];
   if (!hasBundle(o, leaf, o.leaves[leaf.name])) return [{ kind: 'WriteBundle', leaf }];
   return due === undefined ? [] : [due];
+}
+
+function nextPairStep(o: ObservedCertificates, leaf: DesiredLeafSecret): CertificateStep | undefined {
+  if (leaf.name === 'server') return withTrial(o, 'client', nextServerCertificateStep);
+  if (leaf.name !== 'peer') return issueIfDue(o, leaf);
+  const copy = { kind: 'Copy', leaf } as const;
+  if (isFirstPeerCopyDue(o)) return copy;
+  return (
+    ownPeerStep(o, withExclusiveName(o, leaf)) ??
+    withTrial(o, 'peer', (each) => (isPeerCopyDue(each) ? copy : undefined))
+  );
+}
+
+/** Peer certificates of the operator need no canary: they are all alike, and members always trust their CA. */
+function ownPeerStep(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairStep | undefined {
+  if (!issuesPeerCertificate(o) || o.authorities.peer.issuer === undefined) return undefined;
+  return issueIfDue(o, leaf) ?? (isPeerCertificateRevoked(o) ? { kind: 'Issue', leaf, why: 'Revoked' } : undefined);
 }
 
 /** Whether a leaf's Secret has the current CA bundle and revocation list. True also if there is no Secret. */
@@ -243,12 +276,11 @@ function formerIssuer(o: ObservedCertificates): string | undefined {
     : undefined;
 }
 
-/** Whether the server Secret has the current revocation list. A list that was deleted still counts. */
-const hasRevocationList = (
-  { revocationList }: ObservedCertificates,
-  { name }: DesiredLeafSecret,
-  found: ObservedLeaf,
-): boolean => name !== 'server' || revocationList === undefined || found.revocationList === revocationList;
+/** Whether the Secret has the current revocation list. A list that was deleted still counts. */
+function hasRevocationList(o: ObservedCertificates, { name }: DesiredLeafSecret, found: ObservedLeaf): boolean {
+  if (name === 'peer') return nextPeerRevocationList(o) === undefined;
+  return name !== 'server' || o.revocationList === undefined || found.revocationList === o.revocationList;
+}
 
 /**
  * When the next wait for kubelets and applications to read a Secret ends, if there is one; milliseconds since the
@@ -280,7 +312,7 @@ const isKnownToClients = (o: ObservedCertificates, authorities: string): boolean
 /** The `ca.crt` bundle in the Secret of a leaf certificate, with which others verify the members. */
 export function caBundleForLeaf(o: ObservedCertificates, { side }: DesiredLeafSecret): string {
   const own = o.authorities[side].bundle;
-  if (side === 'peer') return own;
+  if (side === 'peer') return own + o.peer.issuerCAs;
   const { server, client } = o.leaves;
   const known = joinPemBundles(own, ...parentsOfClientCAs(o), o.issued?.bundle ?? '');
   // Some members still show the former certificate, or all do.
@@ -308,8 +340,9 @@ const isUnpublished = ({ published }: ObservedCertificates, side: TlsSide): bool
  * restart, and wait for a certificate that does not exist.
  */
 const isIncomplete = (o: ObservedCertificates, side: TlsSide): boolean =>
-  isUnpublished(o, side) &&
-  leavesInUse(o).some((leaf) => leaf.side === side && o.leaves[leaf.name]?.certificate === undefined);
+  (side === 'peer' && awaitsFirstPeerCertificate(o)) ||
+  (isUnpublished(o, side) &&
+    leavesInUse(o).some((leaf) => leaf.side === side && o.leaves[leaf.name]?.certificate === undefined));
 
 /** The empty content of a trust ConfigMap, for a cluster whose CAs are not published yet. */
 const nothingPublished: PublishedTrust = {
@@ -361,6 +394,7 @@ function publishable(o: ObservedCertificates, sides: readonly TlsSide[]): Publis
     notice: rotationNoticeOf(o),
     ...publishedServerNames(o, client),
     ...refusedCAOf(o, sides),
+    ...(peer === '' ? {} : publishedPeerTrust(o)),
   };
 }
 
@@ -378,7 +412,8 @@ function publishedServerNames(o: ObservedCertificates, clientBundle: string): Pi
  * stays.
  */
 function trustingSince(o: ObservedCertificates, sides: readonly TlsSide[]): string | undefined {
-  const wanted = (side: TlsSide) => parseCertificateBundle(trustBundleOf(o, side) ?? '').map(({ digest }) => digest);
+  const bundles = { peer: o.authorities.peer.bundle + o.peer.issuerCAs, client: trustBundleOf(o, 'client') ?? '' };
+  const wanted = (side: TlsSide) => parseCertificateBundle(bundles[side]).map(({ digest }) => digest);
   const isCurrent = sides.every((side) => o.trusted[side].every((digests) => deepEqual(digests, wanted(side))));
   if (!isCurrent) return o.published?.trustingSince;
   const trusted = sides.flatMap((side) => {

@@ -5,8 +5,9 @@ import { tlsNames } from '../../crd/tls-names.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMapKind, secretKind, type ConfigMap, type KubeObject, type Secret } from '../../kube/objects.ts';
+import { certManagerCertificateKind, type CertManagerCertificate } from './cert-manager.ts';
 import { parsePublishedTrust, type StoredCertificates } from './stored.ts';
-import { certificateUsers, userLeaf, wantedLeaves, type LeafName } from './wanted.ts';
+import { certificateUsers, issuedSecretName, userLeaf, wantedLeaves, type LeafName, type TlsSide } from './wanted.ts';
 
 /**
  * Reads a cluster's CA and leaf Secrets and its trust ConfigMap. `taken`: objects of others that have one of these
@@ -16,7 +17,10 @@ export async function readStoredCertificates(
   kube: Kube,
   cluster: EtcdCluster,
   domain: string,
-): Promise<{ readonly stored: Omit<StoredCertificates, 'lost' | 'members'>; readonly taken: readonly string[] }> {
+): Promise<{
+  readonly stored: Omit<StoredCertificates, 'lost' | 'members' | 'peer'>;
+  readonly taken: readonly string[];
+}> {
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const names = tlsNames(name);
   const read = (secret: string) => orAbsent(kube.get(secretKind, { namespace, name: secret }));
@@ -43,6 +47,17 @@ export async function readStoredCertificates(
       .filter((object) => !isManagedForCluster(name, object))
       .map((object) => `${object.kind ?? 'Secret'}/${object.metadata?.name ?? ''}`),
   };
+}
+
+/** Reads the Certificate, but only where the spec needs cert-manager: without it, Kubernetes does not know this kind. */
+export async function readCertManagerCertificate(
+  kube: Kube,
+  cluster: EtcdCluster,
+  side: TlsSide,
+): Promise<CertManagerCertificate | undefined> {
+  if (cluster.spec.tls?.[side].issuer?.type !== 'CertManager') return undefined;
+  const at = { namespace: cluster.metadata?.namespace ?? '', name: issuedSecretName(cluster, side) ?? '' };
+  return orAbsent(kube.get(certManagerCertificateKind, at));
 }
 
 /** Reads the client certificate Secrets of the etcd users that the spec no longer lists. */

@@ -14,10 +14,11 @@ import { observeAgainMs, type ReconcilePorts } from '../runtime/generic-controll
 import { executeCertificateStep, recordCertificateRefusal } from './act.ts';
 import type { SecretPoll } from './secret-poller.ts';
 import { observeCertificates, type ObservedWithKeys, type CertificateSources } from './observe.ts';
-import type { ObservedCertificates } from './observed.ts';
+import type { MemberTlsProbe, ObservedCertificates } from './observed.ts';
+import { isShownByAllPeers } from './peer-plan.ts';
 import { certificateDurationMs } from './assess.ts';
 import { planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
-import type { TlsSide } from './wanted.ts';
+import { tlsSides, type TlsSide } from './wanted.ts';
 
 /** The I/O that a reconcile of certificates uses: reads, writes, requeueing and Events. */
 export type CertificatePorts = ReconcilePorts<CertificateSources>;
@@ -73,24 +74,28 @@ function scheduleIdleReconcile(
     return undefined;
   }
   const hasProblem = o.problems.length > 0;
-  const usualMs =
-    hasProblem || o.cluster.spec.tls?.client.revocationListSecret !== undefined ? shortRequeueMs : idleRequeueMs;
+  const usualMs = hasProblem || hasRevocationList(o) ? shortRequeueMs : idleRequeueMs;
   const until = Math.min(o.now + usualMs, nextPropagationEndOf(o) ?? Infinity);
   ports.later(key, Math.min(until - o.now, hasProblem ? problemPollMs : Infinity));
   if (o.taken.length > 0 || Object.keys(given).length === 0) return undefined;
   return { given, until, everyMs: hasProblem ? problemPollMs : userSecretPollMs };
 }
 
+const hasRevocationList = ({ cluster }: ObservedCertificates): boolean =>
+  tlsSides.some((side) => cluster.spec.tls?.[side].revocationListSecret !== undefined);
+
 /**
- * The delay until the next TLS probe of the members: during a certificate canary, and while no probed member answers.
- * Otherwise undefined.
+ * The delay until the next TLS probe of the members: during a certificate canary, while no probed member answers, and
+ * while a change waits for peers. Otherwise undefined.
  */
-function nextMemberProbeMs({ trial, members }: ObservedCertificates): number | undefined {
-  if (trial !== undefined) return trialPollMs;
-  return members.length > 0 && members.every(({ connection }) => connection.kind !== 'Answered')
-    ? problemPollMs
-    : undefined;
+function nextMemberProbeMs(o: ObservedCertificates): number | undefined {
+  const { trial, members, peer } = o;
+  if ((trial ?? peer.trial) !== undefined) return trialPollMs;
+  if (peer.members.length > 0 && !(isShownByAllPeers(o) && peer.members.some(hasAnswered))) return problemPollMs;
+  return members.length > 0 && !members.some(hasAnswered) ? problemPollMs : undefined;
 }
+
+const hasAnswered = ({ connection }: MemberTlsProbe): boolean => connection.kind === 'Answered';
 
 /**
  * Reports a refusal in an Event and, through the ConfigMap, in the status; then rethrows. Without access to Secrets,
@@ -156,7 +161,7 @@ const failureEvent = (message: string): EventContent => ({ type: 'Warning', reas
 /** The Event for a step of a certificate canary. A canary that has failed is a problem, which has its own Event. */
 function trialEventOf(step: CertificateStep): EventContent | undefined {
   const issued = (message: string): EventContent => ({ type: 'Normal', reason: 'CertificateIssued', message });
-  if (step.kind === 'BeginTrial') return issued(`${step.member} tries the new certificate for clients first.`);
+  if (step.kind === 'BeginTrial') return issued(`${step.member} tries the new certificate for ${step.side}s first.`);
   if (step.kind === 'PassTrial') {
     const why = step.hasAnswered ? `${step.member} has answered a new connection with it` : 'the old one expires soon';
     return issued(`All members get the new certificate: ${why}.`);
@@ -197,6 +202,7 @@ const renewalMessages = {
   NewNames: 'its names have changed',
   EndsSoon: 'the old one expires soon',
   NotValidYet: 'the old one is not valid yet',
+  Revoked: 'the revocation list has the old one',
 } as const;
 
 /** The Event text for each step of a CA rotation. */

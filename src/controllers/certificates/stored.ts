@@ -1,5 +1,6 @@
 // The Secrets and the ConfigMap with certificates, as Kubernetes stores them. Keys stay in `StoredCertificates`, which
 // is never logged.
+import { parsePeerTrust } from '../../crd/helpers/peer-trust.ts';
 import { parseRotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
@@ -23,20 +24,29 @@ import type { LeafName, TlsSide } from './wanted.ts';
  * The raw Kubernetes objects of a cluster's CAs and certificates, with their private keys, by what they are for. Absent
  * where there is no Secret.
  */
-export interface StoredCertificates {
+export interface StoredCertificates extends StoredExternalCertificate {
   readonly authorities: Readonly<Partial<Record<TlsSide, Secret>>>;
   readonly leaves: Readonly<Partial<Record<LeafName, Secret>>>;
   /** Deleted since the last reconcile. */
   readonly lost: Readonly<Partial<Record<LeafName, Secret>>>;
   readonly trust?: ConfigMap;
+  /** The inherited fields are those of the server certificate. */
+  readonly peer: StoredExternalCertificate;
+}
+
+/** The objects for a server or peer certificate from another issuer, and for its canary. */
+export interface StoredExternalCertificate {
   /** From another issuer than the operator. */
-  readonly issued?: Secret;
+  readonly issued?: Secret | undefined;
   /** For cert-manager. */
-  readonly request?: CertManagerCertificate;
-  /** The Pods that show clients a certificate. */
+  readonly request?: CertManagerCertificate | undefined;
+  /** The Pods that have this certificate. */
   readonly members: readonly Pod[];
   readonly trial?: { readonly member: string; readonly secret: Secret } | undefined;
 }
+
+export const storedForSide = (stored: StoredCertificates, side: TlsSide): StoredExternalCertificate =>
+  side === 'peer' ? stored.peer : stored;
 
 /** The CAs that members have now, whatever the Secret of the CA says. */
 export interface AuthoritiesInUse {
@@ -148,6 +158,7 @@ export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): Publish
     trustingSince: notes[annotations.trustingSince],
     users: (notes[annotations.certificateUsers] ?? '').split(',').filter((name) => name !== ''),
     notice: parseRotationNotice(notes),
+    ...parsePeerTrust(notes),
   };
 }
 

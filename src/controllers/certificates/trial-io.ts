@@ -5,6 +5,7 @@
 import { annotations } from '../../crd/labels.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { Bug, KubeError } from '../../errors.ts';
+import { peerPort } from '../../etcd/arguments.ts';
 import type { ClientIdentity } from '../../etcd/credentials.ts';
 import type { Endpoint } from '../../etcd/etcd.ts';
 import type { TLSProbeResult } from '../../etcd/tls-probe.ts';
@@ -15,9 +16,15 @@ import { secretFieldText, encodeSecretData, keyPairOf } from '../../pki/secret-d
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import type { FailedCertificateTrial, MemberTlsProbe, ObservedCertificates } from './observed.ts';
 import { isManagedForCluster } from './read-stored.ts';
-import { observeLeaf, certificateMetadataOf, ownerIdentityOf, type StoredCertificates } from './stored.ts';
+import {
+  observeLeaf,
+  certificateMetadataOf,
+  ownerIdentityOf,
+  storedForSide,
+  type StoredCertificates,
+} from './stored.ts';
 import type { CertificateTrialStep } from './trial.ts';
-import { serverLeaf } from './wanted.ts';
+import { externalPeerLeaf, memberLeafName, serverLeaf, type TlsSide } from './wanted.ts';
 import { nameAndNamespaceOf, tlsPairDataOf, withPreconditions, writeLeaf, type CertificateState } from './write.ts';
 
 /** Probes a member with a new TLS connection, to see which certificate it serves. */
@@ -30,22 +37,26 @@ const nameOf = (pod: Pod): string => nameAndNamespaceOf(pod).name;
 export const podsWithClientTls = (all: readonly Pod[]): readonly Pod[] =>
   all.filter(({ metadata }) => (metadata?.annotations?.[annotations.clientTLS] ?? 'Off') !== 'Off');
 
+const trialSecretName = (cluster: string, member: string, side: TlsSide): string =>
+  tlsNames(cluster)[side === 'peer' ? 'peerTrial' : 'trial'](member);
+
 /** Whether the member's Pod mounts its own canary Secret, so that it can serve a new certificate before the others. */
-const canTryAlone = (cluster: string, pod: Pod): boolean =>
+const canTryAlone = (cluster: string, pod: Pod, side: TlsSide): boolean =>
   (pod.spec?.volumes ?? [])
     .flatMap(({ projected }) => projected?.sources ?? [])
-    .some(({ secret }) => secret?.name === tlsNames(cluster).trial(nameOf(pod)));
+    .some(({ secret }) => secret?.name === trialSecretName(cluster, nameOf(pod), side));
 
 /** Reads the Secret of the certificate canary in progress, and finds its member. Undefined without one. */
 export async function readTrial(
   kube: Kube,
   cluster: string,
   members: readonly Pod[],
+  side: TlsSide,
 ): Promise<StoredCertificates['trial']> {
   const found = await Promise.all(
     members.map(async (pod) => {
       const secret = await orAbsent(
-        kube.get(secretKind, { ...nameAndNamespaceOf(pod), name: tlsNames(cluster).trial(nameOf(pod)) }),
+        kube.get(secretKind, { ...nameAndNamespaceOf(pod), name: trialSecretName(cluster, nameOf(pod), side) }),
       );
       return secret !== undefined && isManagedForCluster(cluster, secret) ? [{ member: nameOf(pod), secret }] : [];
     }),
@@ -74,11 +85,11 @@ const formerPairOf = ({ data }: Partial<Secret> = {}): Record<string, string> | 
     : { 'tls.crt': secretFieldText(data, 'former.crt'), 'tls.key': secretFieldText(data, 'former.key') };
 
 /** The certificate canary in progress and the last failed one, from the stored Secrets. */
-export function observeCertificateTrial({
-  trial,
-  leaves,
-}: StoredCertificates): Pick<ObservedCertificates, 'trial' | 'failedTrial'> {
-  const failedTrial = parseFailedTrial(leaves.server?.metadata?.annotations?.[annotations.failedTrial]);
+export function observeCertificateTrial(
+  trial: StoredCertificates['trial'],
+  shared: Secret | undefined,
+): Pick<ObservedCertificates, 'trial' | 'failedTrial'> {
+  const failedTrial = parseFailedTrial(shared?.metadata?.annotations?.[annotations.failedTrial]);
   return {
     ...(trial && { trial: { member: trial.member, candidate: observeLeaf(trial.secret) } }),
     ...(failedTrial && { failedTrial }),
@@ -101,41 +112,63 @@ const formatFailedTrial = ({ at: time, of, member, why }: FailedCertificateTrial
  */
 export function probeMembersTls(
   connect: OpenFreshConnection,
-  { observed, stored }: CertificateState,
+  seen: CertificateState,
+  side: TlsSide,
 ): Promise<readonly MemberTlsProbe[]> {
-  const { name = '', namespace = '' } = observed.cluster.metadata ?? {};
-  const { data } = { ...stored.leaves.operator };
-  const pair = keyPairOf(data, 'tls');
+  const { members, trial } = storedForSide(seen.stored, side);
   const tried = async (pod: Pod): Promise<TLSProbeResult> => {
+    const probe = side === 'peer' ? peerProbeOf(seen, pod) : clientProbeOf(seen);
     const host = pod.status?.podIP;
-    if (pair === undefined || host === undefined || pod.metadata?.deletionTimestamp !== undefined)
+    if (probe === undefined || host === undefined || pod.metadata?.deletionTimestamp !== undefined)
       return { kind: 'Silent' };
-    const once = () =>
-      connect(
-        { host, serverName: `${name}-client.${namespace}.svc` },
-        { ...pair, authorities: secretFieldText(data, 'ca.crt') },
-      );
+    const once = () => connect({ host, ...probe.endpoint }, probe.identity);
     const first = await once();
     // A member that stops ends a connection, too. But it accepts no second one.
     return first.kind === 'Refused' ? once() : first;
   };
+  const { name } = nameAndNamespaceOf(seen.observed.cluster);
   return Promise.all(
-    stored.members
-      .filter((pod) => [undefined, nameOf(pod)].includes(stored.trial?.member))
-      .map(async (pod) => ({ ...factsOf(name, pod), connection: await tried(pod) })),
+    members
+      .filter((pod) => [undefined, nameOf(pod)].includes(trial?.member))
+      .map(async (pod) => ({ ...factsOf(name, pod, side), connection: await tried(pod) })),
   );
+}
+
+interface Probe {
+  readonly endpoint: Omit<Endpoint, 'host'>;
+  readonly identity: ClientIdentity;
+}
+
+function clientProbeOf({ observed, stored }: CertificateState): Probe | undefined {
+  const { name, namespace } = nameAndNamespaceOf(observed.cluster);
+  const { data } = { ...stored.leaves.operator };
+  const pair = keyPairOf(data, 'tls');
+  const endpoint = { serverName: `${name}-client.${namespace}.svc` };
+  return pair && { endpoint, identity: { ...pair, authorities: secretFieldText(data, 'ca.crt') } };
+}
+
+/**
+ * Connects as another member does. In a canary it shows the new certificate, so one connection tests that at both ends:
+ * etcd verifies it as that of a client, and the operator as that of a server.
+ */
+function peerProbeOf({ observed, stored }: CertificateState, pod: Pod): Probe | undefined {
+  const pair = keyPairOf((stored.peer.trial?.secret ?? stored.leaves.peer)?.data, 'tls');
+  if (pair === undefined || pod.metadata?.annotations?.[annotations.peerTLS] !== 'On') return undefined;
+  const { name, namespace } = nameAndNamespaceOf(pod);
+  const endpoint = { port: peerPort, serverName: `${name}.${namespace}.svc.${observed.domain}` };
+  return { endpoint, identity: { ...pair, authorities: observed.authorities.peer.bundle + observed.peer.issuerCAs } };
 }
 
 /**
  * What a member's Pod tells for a certificate canary: whether it can try alone, when its certificate changed, and
  * whether it has crashed.
  */
-function factsOf(cluster: string, pod: Pod): Omit<MemberTlsProbe, 'connection'> {
+function factsOf(cluster: string, pod: Pod, side: TlsSide): Omit<MemberTlsProbe, 'connection'> {
   const { creationTimestamp = '', annotations: notes = {} } = { ...pod.metadata };
   const times = [creationTimestamp, notes[annotations.certificateChangedAt] ?? ''];
   return {
     name: nameOf(pod),
-    canTryAlone: canTryAlone(cluster, pod),
+    canTryAlone: canTryAlone(cluster, pod, side),
     changedAt: Math.max(...times.map((time) => parseTimeMs(time) || 0)),
     hasCrashed: hasCrashed(pod),
   };
@@ -152,15 +185,22 @@ const hasCrashed = ({ metadata, status }: Pod): boolean =>
 /** Text entries for a Secret, such as a certificate and its key, or annotations. */
 type Pair = Readonly<Record<string, string>>;
 
-/** Starts a certificate canary: gives the next server certificate to one member only. */
-export async function beginTrial(kube: Kube, seen: CertificateState, member: string, pair: Pair): Promise<void> {
+type TrialStep = Pick<CertificateTrialStep<never>, 'side' | 'member'>;
+
+/** Starts a certificate canary: gives the next certificate to one member only. */
+export async function beginTrial(
+  kube: Kube,
+  seen: CertificateState,
+  { side, member }: TrialStep,
+  pair: Pair,
+): Promise<void> {
   const { cluster, now } = seen.observed;
   const { name } = nameAndNamespaceOf(cluster);
-  const pod = seen.stored.members.find((each) => nameOf(each) === member);
+  const pod = storedForSide(seen.stored, side).members.find((each) => nameOf(each) === member);
   if (pod === undefined) throw new Bug(`no Pod of ${member} for a canary`);
-  const isAlone = canTryAlone(name, pod);
-  const { 'tls.crt': certificate = '', 'tls.key': key = '' } = tlsPairDataOf(seen.stored.leaves.server);
-  const plain = certificateMetadataOf(cluster, tlsNames(name).trial(member));
+  const isAlone = canTryAlone(name, pod, side);
+  const { 'tls.crt': certificate = '', 'tls.key': key = '' } = tlsPairDataOf(seen.stored.leaves[memberLeafName(side)]);
+  const plain = certificateMetadataOf(cluster, trialSecretName(name, member, side));
   const notes = { ...plain.annotations, [annotations.writtenAt]: rfc3339(now) };
   await kube.create(secretKind, {
     apiVersion: 'v1',
@@ -169,46 +209,43 @@ export async function beginTrial(kube: Kube, seen: CertificateState, member: str
     metadata: { ...plain, annotations: notes, ownerReferences: [ownerIdentityOf(podKind, pod)] },
     data: encodeSecretData({ ...pair, ...(isAlone ? {} : { 'former.crt': certificate, 'former.key': key }) }),
   });
-  if (!isAlone) await patchServer(kube, seen, pair, {});
+  if (!isAlone) await patchShared(kube, seen.stored.leaves[memberLeafName(side)], pair, {});
   await triggerKubeletSync(kube, [pod], now);
 }
 
 /** Completes a successful certificate canary: gives its certificate to all members. */
-export async function passTrial(kube: Kube, seen: CertificateState): Promise<void> {
+export async function passTrial(kube: Kube, seen: CertificateState, { side }: TrialStep): Promise<void> {
   const { cluster, domain } = seen.observed;
-  await writeLeaf(kube, seen, serverLeaf({ cluster, domain }), tlsPairDataOf(seen.stored.trial?.secret));
-  await removeTrial(kube, seen);
+  const leaf = (side === 'peer' ? externalPeerLeaf : serverLeaf)({ cluster, domain });
+  await writeLeaf(kube, seen, leaf, tlsPairDataOf(storedForSide(seen.stored, side).trial?.secret));
+  await removeTrial(kube, seen, side);
 }
 
 /** Rolls a certificate canary back, and records a failure if there was one. */
 export async function endTrial(
   kube: Kube,
   seen: CertificateState,
-  { failed }: Extract<CertificateTrialStep<never>, { kind: 'EndTrial' }>,
+  { side, failed }: Extract<CertificateTrialStep<never>, { kind: 'EndTrial' }>,
 ): Promise<void> {
-  const former = formerPairOf(seen.stored.trial?.secret);
+  const former = formerPairOf(storedForSide(seen.stored, side).trial?.secret);
+  const notes = failed === undefined ? {} : { [annotations.failedTrial]: formatFailedTrial(failed) };
   if (former !== undefined || failed !== undefined)
-    await patchServer(
-      kube,
-      seen,
-      former ?? {},
-      failed === undefined ? {} : { [annotations.failedTrial]: formatFailedTrial(failed) },
-    );
-  await removeTrial(kube, seen);
+    await patchShared(kube, seen.stored.leaves[memberLeafName(side)], former ?? {}, notes);
+  await removeTrial(kube, seen, side);
 }
 
-/** Patches entries and annotations into the Secret with the server certificate of all members. */
-async function patchServer(kube: Kube, { stored }: CertificateState, pair: Pair, notes: Pair): Promise<void> {
-  const { server } = stored.leaves;
-  if (server === undefined) return;
-  await kube.patch(secretKind, nameAndNamespaceOf(server), {
-    metadata: withPreconditions(server, { annotations: notes }),
+/** Patches entries and annotations into the Secret with the certificate of all members. */
+async function patchShared(kube: Kube, shared: Secret | undefined, pair: Pair, notes: Pair): Promise<void> {
+  if (shared === undefined) return;
+  await kube.patch(secretKind, nameAndNamespaceOf(shared), {
+    metadata: withPreconditions(shared, { annotations: notes }),
     data: encodeSecretData(pair),
   });
 }
 
 /** Deletes the Secret of a certificate canary, and has the kubelets refresh the members' files. */
-async function removeTrial(kube: Kube, { observed, stored: { trial, members } }: CertificateState): Promise<void> {
+async function removeTrial(kube: Kube, { observed, stored }: CertificateState, side: TlsSide): Promise<void> {
+  const { trial, members } = storedForSide(stored, side);
   if (trial !== undefined)
     await kube.delete(secretKind, nameAndNamespaceOf(trial.secret), trial.secret.metadata?.uid ?? '');
   await triggerKubeletSync(kube, members, observed.now);

@@ -1,16 +1,23 @@
-// One member tries the next certificate for clients, and must answer a new connection with it. Only then all members
+// One member tries the next certificate, and must answer a new connection with it. Only then all members
 // get it. Pure.
-// Danger avoided: a certificate that passes our checks and fails in etcd locks out all clients at once.
+// Danger avoided: a certificate that passes our checks and fails in etcd locks out all clients or peers at once.
 // Why so: docs/decisions/0015-certificates.md
 import type { CertificateFacts } from '../../pki/certificate.ts';
 import { isRenewalOverdue } from '../../pki/renewal.ts';
 import { hash } from '../../values/hash.ts';
 import { kubeletSyncMs } from '../../values/platform-times.ts';
-import type { FailedCertificateTrial, MemberTlsProbe, ObservedCertificates, CertificateTrial } from './observed.ts';
-import { serverLeaf } from './wanted.ts';
+import type {
+  ExternalCertificate,
+  ObservedLeaf,
+  FailedCertificateTrial,
+  MemberTlsProbe,
+  ObservedCertificates,
+  CertificateTrial,
+} from './observed.ts';
+import { memberLeafName, serverLeaf, type TlsSide } from './wanted.ts';
 
 /** A step of a certificate canary. `D`: the step that would give the next certificate to all members. */
-export type CertificateTrialStep<D> =
+export type CertificateTrialStep<D> = { readonly side: TlsSide } & (
   | { readonly kind: 'BeginTrial'; readonly member: string; readonly due: D }
   /** All members get the certificate of the trial. */
   | { readonly kind: 'PassTrial'; readonly member: string; readonly hasAnswered: boolean }
@@ -20,7 +27,8 @@ export type CertificateTrialStep<D> =
       readonly member: string;
       readonly failed?: FailedCertificateTrial;
       readonly isLate?: true;
-    };
+    }
+);
 
 /** How long a canary member gets to serve the new certificate. */
 const trialTimeoutMs = 2 * kubeletSyncMs;
@@ -32,14 +40,36 @@ const hourMs = 3_600_000;
  */
 export function withTrial<D>(
   o: ObservedCertificates,
+  side: TlsSide,
   dueIn: (o: ObservedCertificates) => D | undefined,
 ): D | CertificateTrialStep<D> | undefined {
-  const { trial, leaves } = o;
+  const canary = canaryOf(o, side);
   const due = dueIn(o);
-  if (trial === undefined) return due && beginTrialIfNeeded(o, due);
-  const { member, candidate } = trial;
-  const isWanted = due !== undefined && dueIn({ ...o, leaves: { ...leaves, server: candidate } }) === undefined;
-  return isWanted ? evaluateTrial(o, trial) : { kind: 'EndTrial', member };
+  if (canary.trial === undefined) return due && beginTrialIfNeeded(canary, due);
+  const { member, candidate } = canary.trial;
+  const leaves = { ...o.leaves, [memberLeafName(side)]: candidate };
+  const isWanted = due !== undefined && dueIn({ ...o, leaves }) === undefined;
+  return isWanted ? evaluateTrial(canary, canary.trial) : { kind: 'EndTrial', side, member };
+}
+
+/** What decides the canary of the server certificate, or that of the peer certificate. */
+interface Canary extends ExternalCertificate, Pick<ObservedCertificates, 'now' | 'owners'> {
+  readonly side: TlsSide;
+  /** What all members have. */
+  readonly current: ObservedLeaf | undefined;
+  /**
+   * A stable ID of the next certificate. The operator issues another one for each attempt, but from the same CA and
+   * with the same names, so these form the ID.
+   */
+  readonly nextID: string;
+}
+
+export function canaryOf(o: ObservedCertificates, side: TlsSide): Canary {
+  const { now, owners, leaves, authorities, cluster, domain } = o;
+  const external: ExternalCertificate = side === 'peer' ? o.peer : o;
+  const nextID =
+    external.issued?.files ?? hash([authorities[side].issuer?.digest, serverLeaf({ cluster, domain }).names]);
+  return { ...external, side, now, owners, current: leaves[memberLeafName(side)], nextID };
 }
 
 /**
@@ -50,17 +80,17 @@ export const sortTrialsLast = <S extends { readonly kind: string }>(steps: reado
   steps.toSorted((a, b) => Number(a.kind === 'BeginTrial') - Number(b.kind === 'BeginTrial'));
 
 /**
- * The step for a due server certificate: a canary, or `due` itself if none is needed. Undefined: it waits for a member,
+ * The step for a due certificate: a canary, or `due` itself if none is needed. Undefined: it waits for a member,
  * or for a retry.
  */
-function beginTrialIfNeeded<D>(o: ObservedCertificates, due: D): D | CertificateTrialStep<D> | undefined {
-  const shown = o.leaves.server?.certificate;
-  if (shown === undefined || shown.endsAt <= o.now) return due;
-  const failed = failedTrialOf(o);
-  const member = chooseTrialMember(o);
-  if (failed === undefined && needsNoTrial(o, shown)) return due;
-  const isTime = failed === undefined || o.now - failed.at >= Math.min(hourMs, (shown.endsAt - failed.at) / 2);
-  return isTime ? member && { kind: 'BeginTrial', member: member.name, due } : undefined;
+function beginTrialIfNeeded<D>(c: Canary, due: D): D | CertificateTrialStep<D> | undefined {
+  const shown = c.current?.certificate;
+  if (shown === undefined || shown.endsAt <= c.now) return due;
+  const failed = failedTrialOf(c);
+  const member = chooseTrialMember(c);
+  if (failed === undefined && needsNoTrial(c, shown)) return due;
+  const isTime = failed === undefined || c.now - failed.at >= Math.min(hourMs, (shown.endsAt - failed.at) / 2);
+  return isTime ? member && { kind: 'BeginTrial', side: c.side, member: member.name, due } : undefined;
 }
 
 /**
@@ -68,10 +98,10 @@ function beginTrialIfNeeded<D>(o: ObservedCertificates, due: D): D | Certificate
  * clients again with the certificate that they have. So one of another issuer waits for them. The operator's own are
  * all alike.
  */
-function needsNoTrial(o: ObservedCertificates, shown: CertificateFacts): boolean {
-  if (isAboutToExpire(shown, o.now)) return true;
-  if (chooseTrialMember(o) !== undefined) return false;
-  return o.issued === undefined || isRenewalOverdue(shown, o.now) || isCurrentCertificateUseless(o);
+function needsNoTrial(c: Canary, shown: CertificateFacts): boolean {
+  if (isAboutToExpire(shown, c.now)) return true;
+  if (chooseTrialMember(c) !== undefined) return false;
+  return c.issued === undefined || isRenewalOverdue(shown, c.now) || isCurrentCertificateUseless(c);
 }
 
 /**
@@ -79,44 +109,41 @@ function needsNoTrial(o: ObservedCertificates, shown: CertificateFacts): boolean
  * PVCs. A member whose certificate has just changed does not count: until its kubelet has renewed the files, it can
  * fail with a canary certificate.
  */
-function isCurrentCertificateUseless({ members, owners, now }: ObservedCertificates): boolean {
+function isCurrentCertificateUseless({ members, owners, now }: Canary): boolean {
   if (members.length === 0) return !owners.some(({ kind }) => kind === 'PersistentVolumeClaim');
   const failing = members.filter(({ connection, hasCrashed }) => hasCrashed || connection.kind === 'Refused');
   return 2 * failing.filter(({ changedAt }) => Math.abs(now - changedAt) >= kubeletSyncMs).length > members.length;
 }
 
 /**
- * Whether the server certificate expires too soon to wait for canaries that never begin, for example because a quota
+ * Whether the certificate expires too soon to wait for canaries that never begin, for example because a quota
  * refuses their Secret.
  */
 const isAboutToExpire = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
   endsAt - now < Math.min(hourMs, (endsAt - startsAt) / 10);
 
 /**
- * Chooses the canary member for a new server certificate. The choice rotates with time, so that one kubelet that hangs
+ * Chooses the canary member for a new certificate. The choice rotates with time, so that one kubelet that hangs
  * stops no renewal.
  */
-function chooseTrialMember({ members, now }: ObservedCertificates): MemberTlsProbe | undefined {
+function chooseTrialMember({ members, now }: Canary): MemberTlsProbe | undefined {
   const answering = members.filter(({ connection }) => connection.kind === 'Answered');
   const best = answering.some(({ canTryAlone }) => canTryAlone) ? answering.filter((m) => m.canTryAlone) : answering;
   return best[Math.floor(now / trialTimeoutMs) % best.length];
 }
 
 /** Passes or ends the certificate canary in progress, by the probe of its member. Undefined while it goes on. */
-function evaluateTrial(
-  o: ObservedCertificates,
-  { member, candidate }: CertificateTrial,
-): CertificateTrialStep<never> | undefined {
-  const { now, leaves, members } = o;
+function evaluateTrial(c: Canary, { member, candidate }: CertificateTrial): CertificateTrialStep<never> | undefined {
+  const { now, side, current, members } = c;
   const { connection } = members.find(({ name }) => name === member) ?? { connection: unansweredProbe };
   if (connection.kind === 'Refused')
-    return { kind: 'EndTrial', member, failed: { of: nextCertificateId(o), at: now, member, why: connection.why } };
+    return { kind: 'EndTrial', side, member, failed: { of: c.nextID, at: now, member, why: connection.why } };
   if (connection.kind === 'Answered' && connection.shows === candidate.certificate?.digest)
-    return { kind: 'PassTrial', member, hasAnswered: true };
+    return { kind: 'PassTrial', side, member, hasAnswered: true };
   if (Math.abs(now - candidate.writtenAt) < trialTimeoutMs) return undefined;
-  return isUrgent(o, leaves.server?.certificate)
-    ? { kind: 'PassTrial', member, hasAnswered: false }
-    : { kind: 'EndTrial', member, isLate: true };
+  return isUrgent(c, current?.certificate)
+    ? { kind: 'PassTrial', side, member, hasAnswered: false }
+    : { kind: 'EndTrial', side, member, isLate: true };
 }
 
 /** The TLS probe result of a member that has not answered. */
@@ -126,17 +153,9 @@ const unansweredProbe = { kind: 'Silent' } as const;
  * Whether a canary that timed out passes anyway: members have no certificate, or its renewal is overdue and no canary
  * of the next has failed.
  */
-const isUrgent = (o: ObservedCertificates, shown: CertificateFacts | undefined): boolean =>
-  shown === undefined || (isRenewalOverdue(shown, o.now) && failedTrialOf(o) === undefined);
-
-/**
- * A stable ID of the server certificate that is to be rolled out next.
- * The operator issues another one for each canary attempt, but from the same CA and with the same names, so these form
- * the ID.
- */
-const nextCertificateId = ({ issued, authorities, cluster, domain }: ObservedCertificates): string =>
-  issued?.files ?? hash([authorities.client.issuer?.digest, serverLeaf({ cluster, domain }).names]);
+const isUrgent = (c: Canary, shown: CertificateFacts | undefined): boolean =>
+  shown === undefined || (isRenewalOverdue(shown, c.now) && failedTrialOf(c) === undefined);
 
 /** The last failed certificate canary, if it was of the certificate that is still the next one. */
-export const failedTrialOf = (o: ObservedCertificates): FailedCertificateTrial | undefined =>
-  o.failedTrial?.of === nextCertificateId(o) ? o.failedTrial : undefined;
+export const failedTrialOf = (c: Canary): FailedCertificateTrial | undefined =>
+  c.failedTrial?.of === c.nextID ? c.failedTrial : undefined;

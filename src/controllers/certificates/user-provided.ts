@@ -3,7 +3,6 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations } from '../../crd/labels.ts';
 import { isSecretName } from '../../crd/schema/patterns.ts';
-import { tlsNames } from '../../crd/tls-names.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { secretKind, type Pod, type Secret } from '../../kube/objects.ts';
@@ -21,9 +20,10 @@ import {
 import { isRenewalOf, readGoCompatibleCertificates, readServerFiles } from '../../pki/server-files.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { whyNotIssued, type CertManagerCertificate } from './cert-manager.ts';
-import { joinPemBundles } from './stored.ts';
+import { joinPemBundles, observeLeaf } from './stored.ts';
+import { issuedSecretName, type TlsSide } from './wanted.ts';
 
-/** The parsed contents of the Secrets that `spec.tls.client` names, and their problems. */
+/** The parsed contents of the Secrets that one side of `spec.tls` names, and their problems. */
 export interface UserProvidedTls {
   /**
    * With another issuer than the operator. What the operator has parsed of the Secret. Absent until that is a usable
@@ -74,9 +74,23 @@ export async function readUserProvidedTls(
   kube: Kube,
   context: TlsValidationContext,
 ): Promise<UserProvidedTls & { readonly read: SecretVersions }> {
-  const { spec, metadata: { namespace = '' } = {} } = context.cluster;
-  const client = spec.tls?.client;
+  const client = context.cluster.spec.tls?.client;
   if (client === undefined) return { trustedCAs: '', problems: [], read: {} };
+  const { read, versions } = secretReader(kube, context.cluster);
+  const [issued, ...others] = await Promise.all([
+    readIssuedCertificate('client', read, context, (name, found) => parseServerSecret(name, found, context)),
+    readTrustedCAs(client.trustedCAs ?? [], read, context),
+    readRevocationListSecret(client.revocationListSecret, read),
+  ]);
+  const more = others.flatMap(({ problems }) => problems);
+  const isAwaited = issued.isAwaited === true && more.length === 0;
+  const misnamed = invalidSecretNameProblems('client', client);
+  const problems = misnamed.length > 0 ? misnamed : [...issued.problems, ...more];
+  return Object.assign({}, issued, ...others, { problems, isAwaited, read: versions });
+}
+
+/** Reads Secrets in the namespace of the cluster, and collects their versions. */
+export function secretReader(kube: Kube, { metadata: { namespace = '' } = {} }: EtcdCluster) {
   const versions: Record<string, string> = {};
   const read: ReadSecret = async (name) => {
     // For an empty name or one with a slash, Kubernetes answers that a permission is missing.
@@ -85,31 +99,23 @@ export async function readUserProvidedTls(
     versions[name] = secretVersionOf(found);
     return found;
   };
-  const [issued, ...others] = await Promise.all([
-    readIssuedCertificate(client.issuer, read, context),
-    readTrustedCAs(client.trustedCAs ?? [], read, context),
-    client.revocationListSecret === undefined
-      ? { problems: [] }
-      : readRevocationListSecret(client.revocationListSecret, read),
-  ]);
-  const more = others.flatMap(({ problems }) => problems);
-  const isAwaited = issued.isAwaited === true && more.length === 0;
-  const misnamed = invalidSecretNameProblems(client);
-  const problems = misnamed.length > 0 ? misnamed : [...issued.problems, ...more];
-  return Object.assign({}, issued, ...others, { problems, isAwaited, read: versions });
+  return { read, versions };
 }
 
-/** One status message for each field of `spec.tls.client` that has an invalid Secret name. */
-const invalidSecretNameProblems = ({ issuer, trustedCAs = [], revocationListSecret }: Client): readonly string[] =>
+/** One status message for each field of this side that has an invalid Secret name. */
+export const invalidSecretNameProblems = (
+  side: TlsSide,
+  { issuer, trustedCAs = [], revocationListSecret }: Partial<Client>,
+): readonly string[] =>
   Object.entries({
-    'issuer.secretName': [issuer.secretName],
+    'issuer.secretName': [issuer?.secretName],
     trustedCAs: trustedCAs.map(({ name }) => name),
     revocationListSecret: [revocationListSecret?.name],
   })
     .filter(([, names]) => names.some((name) => name !== undefined && !isSecretName(name)))
     .map(
       ([field]) =>
-        `\`tls.client.${field}\` must name a Secret in the namespace of the cluster, in lower case and without a namespace in front.`,
+        `\`tls.${side}.${field}\` must name a Secret in the namespace of the cluster, in lower case and without a namespace in front.`,
     );
 
 /** The resourceVersion of Secrets, by their names. Empty for one that does not exist. */
@@ -118,20 +124,21 @@ export type SecretVersions = Readonly<Record<string, string>>;
 /** The resourceVersion of a Secret. Empty if it does not exist. */
 export const secretVersionOf = (secret: Secret | undefined): string => secret?.metadata?.resourceVersion ?? '';
 
-/** Reads and validates the server certificate that cert-manager or the user provides. */
-async function readIssuedCertificate(
-  { type, secretName }: Client['issuer'],
+/** Reads the Secret in which cert-manager or the user provides the certificate of this side. */
+export async function readIssuedCertificate(
+  side: TlsSide,
   read: ReadSecret,
-  context: TlsValidationContext,
+  { cluster, request, now }: Pick<TlsValidationContext, 'cluster' | 'request' | 'now'>,
+  parse: (name: string, found: Secret) => UserProvidedTls,
 ): Promise<UserProvidedTls> {
-  const { cluster, request, now } = context;
-  const name = type === 'CertManager' ? tlsNames(cluster.metadata?.name ?? '').issued : secretName;
+  const name = issuedSecretName(cluster, side);
   if (name === undefined) return { problems: [] };
   const found = await read(name);
-  if (found !== undefined) return parseServerSecret(name, found, context);
-  const why = whyNotIssued(request, now);
+  if (found !== undefined) return parse(name, found);
+  const why = whyNotIssued(request, side, now);
+  const isAwaited = cluster.spec.tls?.[side].issuer?.type === 'CertManager';
   return why === undefined
-    ? { problems: [`Secret ${name} does not exist yet.`], isAwaited: type === 'CertManager' }
+    ? { problems: [`Secret ${name} does not exist yet.`], isAwaited }
     : { problems: [`cert-manager does not issue Certificate ${name}: ${why}.`] };
 }
 
@@ -171,7 +178,7 @@ function requiredNames({ cluster: { metadata }, domain, shown, now }: TlsValidat
 }
 
 /** The problem to report if another issuer is overdue with the renewal of its certificate. */
-function expiryProblems({ data }: Secret, name: string, now: number): readonly string[] {
+export function expiryProblems({ data }: Secret, name: string, now: number): readonly string[] {
   const found = certificateFacts(secretFieldText(data, 'tls.crt'));
   if (found === undefined || !isRenewalOverdue(found, now)) return [];
   return [`The certificate in Secret ${name} expires at ${rfc3339(found.endsAt)}, and its issuer has not renewed it.`];
@@ -233,9 +240,20 @@ function fallbackTrustedCAs(
 }
 
 /** Reads and validates the certificate revocation list (CRL) in the Secret that the spec names. */
-async function readRevocationListSecret({ name, key }: Reference, read: ReadSecret): Promise<UserProvidedTls> {
+export async function readRevocationListSecret(
+  reference: Reference | undefined,
+  read: ReadSecret,
+): Promise<UserProvidedTls> {
+  if (reference === undefined) return { problems: [] };
+  const { name, key } = reference;
   const list = await readRevocationLists(secretFieldBytes((await read(name))?.data, key));
   return list === undefined
     ? { problems: [`Secret ${name} has no revocation list in ${key} that etcd can read (X.509 CRL, version 2).`] }
     : { revocationList: list.toString('base64'), problems: [] };
 }
+
+/** The fields of an observation for a certificate and a revocation list that others provide. */
+export const externalFieldsOf = ({ issued, locksNobodyOut = false, revocationList }: UserProvidedTls) => ({
+  ...(issued === undefined ? {} : { issued: { ...observeLeaf(issued), locksNobodyOut } }),
+  ...(revocationList === undefined ? {} : { revocationList }),
+});

@@ -1,7 +1,7 @@
 // Which certificates a cluster needs, and for which names. Pure.
 import { advertisedHosts } from '../../crd/helpers/advertised.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import { tlsNames } from '../../crd/tls-names.ts';
+import { exclusivePeerName, tlsNames } from '../../crd/tls-names.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { isServerName } from '../../crd/validate.ts';
 import { canonicalServerName, hostOfURL } from '../../values/server-name.ts';
@@ -43,6 +43,23 @@ export function wantedLeaves(cluster: EtcdCluster, domain: string): readonly Des
     leafOf(name, 'client', 'client', []),
     ...certificateUsers(cluster).map((user) => userLeaf(name, user)),
   ];
+}
+
+/** The name of the leaf that members show on this side. */
+export const memberLeafName = (side: TlsSide) => (side === 'peer' ? 'peer' : 'server');
+
+/** The peer certificate that another issuer must provide. The wildcard covers the random names of future members. */
+export function externalPeerLeaf({ cluster: { metadata }, domain }: ServerNameInputs): DesiredLeafSecret {
+  const { name = '', namespace = '' } = metadata ?? {};
+  return leafOf(name, 'peer', 'peer', [exclusivePeerName(name, namespace, domain), `*.${namespace}.svc.${domain}`]);
+}
+
+/** The Secret in which another issuer provides the certificate of the members. Undefined for the operator. */
+export function issuedSecretName({ metadata, spec }: EtcdCluster, side: TlsSide): string | undefined {
+  const { type, secretName } = { ...spec.tls?.[side].issuer };
+  const { issued, peerIssued } = tlsNames(metadata?.name ?? '');
+  if (type !== 'CertManager') return secretName;
+  return side === 'peer' ? peerIssued : issued;
 }
 
 /** The users that the spec lists with a certificate. */

@@ -3,13 +3,14 @@
 import { annotations } from '../../crd/labels.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { secretKind, type KubeObject, type ObjectMeta, type Secret } from '../../kube/objects.ts';
-import { issueRevocationList } from '../../pki/issue.ts';
+import { issueAuthority, issueRevocationList } from '../../pki/issue.ts';
 import { secretFieldText, encodeSecretData, keyPairOf } from '../../pki/secret-data.ts';
 import { rfc3339 } from '../../values/time.ts';
 import type { ObservedCertificates } from './observed.ts';
+import { nextPeerRevocationList } from './peer-plan.ts';
 import { caBundleForLeaf } from './plan.ts';
 import { certificateMetadataOf, type StoredCertificates } from './stored.ts';
-import type { DesiredLeafSecret } from './wanted.ts';
+import { memberLeafName, type DesiredLeafSecret } from './wanted.ts';
 
 /**
  * An observation together with the raw Secrets. Only `observed` reaches the plan. The keys in `stored` are for the
@@ -34,7 +35,8 @@ export async function writeLeaf(
   pair: Readonly<Record<string, string>>,
 ): Promise<unknown> {
   const owned = clusterOwnedMetadata(seen, leaf.secret);
-  const hasFailed = seen.observed.failedTrial !== undefined && leaf.name === 'server' && 'tls.crt' in pair;
+  const { failedTrial } = leaf.side === 'peer' ? seen.observed.peer : seen.observed;
+  const hasFailed = failedTrial !== undefined && leaf.name === memberLeafName(leaf.side) && 'tls.crt' in pair;
   const written = {
     [annotations.writtenAt]: rfc3339(seen.observed.now),
     ...(hasFailed && { [annotations.failedTrial]: '' }),
@@ -42,7 +44,7 @@ export async function writeLeaf(
   const metadata = { ...owned, annotations: { ...owned.annotations, ...written } };
   const data = {
     ...encodeSecretData({ ...pair, 'ca.crt': caBundleForLeaf(seen.observed, leaf) }),
-    ...(await revocationListData(seen, leaf)),
+    ...(await (leaf.name === 'peer' ? peerRevocationListData(seen.observed) : revocationListData(seen, leaf))),
   };
   return writeSecret(kube, seen.stored.leaves[leaf.name], metadata, data);
 }
@@ -62,6 +64,15 @@ async function revocationListData(
   return authority === undefined
     ? {}
     : { 'ca.crl': (await issueRevocationList(authority, observed.now)).toString('base64') };
+}
+
+/** The `ca.crl` entry of the peer Secret, if it changes. etcd checks no signature, so any CA can sign an empty list. */
+async function peerRevocationListData(o: ObservedCertificates): Promise<Record<string, string>> {
+  const next = nextPeerRevocationList(o);
+  if (next === undefined) return {};
+  if (next === 'Given') return { 'ca.crl': o.peer.revocationList ?? '' };
+  const signer = await issueAuthority('empty list', { startsAt: o.now, endsAt: o.now });
+  return { 'ca.crl': (await issueRevocationList(signer, o.now)).toString('base64') };
 }
 
 /** Creates a TLS Secret, or patches the one that was read if it has not changed since. */

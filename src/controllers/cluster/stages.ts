@@ -208,7 +208,15 @@ export const stages: readonly Stage[] = [
       },
       {
         rule: loginRule,
-        needs: ['names', 'started members', 'own data', 'quorum', 'one membership list', 'no defragmentation'],
+        needs: [
+          'names',
+          'certificates',
+          'started members',
+          'own data',
+          'quorum',
+          'one membership list',
+          'no defragmentation',
+        ],
       },
       { rule: leadershipRule, needs: ['one membership list'] },
       { rule: rolesRule, needs: ['quorum'], repairs: true },

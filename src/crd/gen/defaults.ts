@@ -193,6 +193,30 @@ export const specDefaults = {
           "properties": {
             "mode": {
               "default": "Disabled"
+            },
+            "issuer": {
+              "properties": {
+                "type": {
+                  "default": "Operator"
+                },
+                "issuerRef": {
+                  "properties": {
+                    "kind": {
+                      "default": "Issuer"
+                    },
+                    "group": {
+                      "default": "cert-manager.io"
+                    }
+                  }
+                }
+              }
+            },
+            "revocationListSecret": {
+              "properties": {
+                "key": {
+                  "default": "ca.crl"
+                }
+              }
             }
           }
         },

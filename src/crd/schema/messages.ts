@@ -113,6 +113,8 @@ export const messages = {
   maxRequestSize:
     'etcd.maxRequestSize must be a quantity from 1Ki to 100Mi, such as 1536Ki. Write Ki, Mi, k or M, without B or a space',
   serverName: 'tls.client.extraNames must be DNS names in lower case such as etcd.example.com, or IP addresses',
+  peerIssuer:
+    'tls.peer.issuer needs issuerRef with type CertManager, secretName with type Secret, and neither with Operator',
   issuer:
     'tls.client.issuer needs issuerRef with type CertManager, secretName with type Secret, and neither with Operator',
   cipherSuites: 'tls.cipherSuites has no effect with TLS1.3, and etcd refuses both together. Remove one of them',

@@ -11,40 +11,41 @@ export const secretKeyRefSchema = (description: string, key: string) =>
     key: text(`The key in the Secret. Default: ${key}.`, { default: key }),
   });
 
-/**
- * The schema of who issues the members' server certificate for clients: the operator, cert-manager, or the user in a
- * Secret.
- */
+/** The fields that say who issues a certificate of the members. `needs`: what a certificate in a Secret must have. */
+const issuerFields = (needs: string) => ({
+  type: choice(
+    'Operator: the operator itself. CertManager: an issuer of cert-manager. Secret: you, in a Secret. Default: Operator.',
+    ['Operator', 'CertManager', 'Secret'],
+    { default: 'Operator' },
+  ),
+  issuerRef: Type.Optional(
+    object('For CertManager: the issuer.', {
+      name: text('Name of the issuer.'),
+      kind: text('Issuer or ClusterIssuer. Default: Issuer.', { default: 'Issuer' }),
+      group: text('The API group of the issuer. Default: cert-manager.io.', { default: 'cert-manager.io' }),
+    }),
+  ),
+  secretName: Type.Optional(
+    text(`For Secret: the Secret with tls.crt, tls.key, and the CA in ca.crt. The certificate needs ${needs}.`),
+  ),
+});
+
+const hasFieldsOfTypeCEL =
+  "(self.type == 'CertManager') == has(self.issuerRef) && (self.type == 'Secret') == has(self.secretName)";
+
 const issuerSchema = object(
-  'Who issues the certificate of the members for clients. Certificates between members always come from the operator.',
-  {
-    type: choice(
-      'Operator: the operator itself. CertManager: an issuer of cert-manager. Secret: you, in a Secret. Default: Operator.',
-      ['Operator', 'CertManager', 'Secret'],
-      { default: 'Operator' },
-    ),
-    issuerRef: Type.Optional(
-      object('For CertManager: the issuer.', {
-        name: text('Name of the issuer.'),
-        kind: text('Issuer or ClusterIssuer. Default: Issuer.', { default: 'Issuer' }),
-        group: text('The API group of the issuer. Default: cert-manager.io.', { default: 'cert-manager.io' }),
-      }),
-    ),
-    secretName: Type.Optional(
-      text(
-        'For Secret: the Secret with tls.crt, tls.key, and the CA in ca.crt. The certificate needs the name of the client Service, such as etcd-client.default.svc.',
-      ),
-    ),
-  },
-  {
-    default: { type: 'Operator' },
-    rules: [
-      {
-        rule: "(self.type == 'CertManager') == has(self.issuerRef) && (self.type == 'Secret') == has(self.secretName)",
-        message: messages.issuer,
-      },
-    ],
-  },
+  'Who issues the certificate of the members for clients.',
+  issuerFields('the name of the client Service, such as etcd-client.default.svc'),
+  { default: { type: 'Operator' }, rules: [{ rule: hasFieldsOfTypeCEL, message: messages.issuer }] },
+);
+
+/** Without a default in the schema: a new field in stored specs would look like an edit. */
+const peerIssuerSchema = object(
+  'Who issues the certificate between members. Whoever gets one with the same names from this issuer can read and write all data. Another CA restarts the members, a renewal does not. Default: the operator.',
+  issuerFields(
+    'the usages server auth and client auth, and the names CLUSTER.peer-identity.NAMESPACE.svc.cluster.local and *.NAMESPACE.svc.cluster.local',
+  ),
+  { rules: [{ rule: hasFieldsOfTypeCEL, message: messages.peerIssuer }] },
 );
 
 const clientTLSSchema = object(
@@ -98,6 +99,13 @@ const peerTLSSchema = object(
       ['Disabled', 'Require'],
       { default: 'Disabled' },
     ),
+    issuer: Type.Optional(peerIssuerSchema),
+    revocationListSecret: Type.Optional(
+      secretKeyRefSchema(
+        'The list of peer certificates that are refused, as PEM. A change of the list restarts no member. A list that revokes the certificate of the members waits for its renewal.',
+        'ca.crl',
+      ),
+    ),
   },
   { default: { mode: 'Disabled' } },
 );
@@ -118,7 +126,7 @@ const lifetimeBounds = { least: '1d', most: '730d' };
 const renewBeforeBounds = { least: '1h' };
 
 export const tlsSchema = object(
-  'Encryption. The operator issues all certificates, and renews them without a restart. Default: no encryption.',
+  'Encryption. By default the operator issues all certificates. A renewal needs no restart. Default: no encryption.',
   {
     client: clientTLSSchema,
     peer: peerTLSSchema,

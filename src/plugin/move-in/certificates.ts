@@ -247,17 +247,17 @@ function extraNamesOf(
   };
 }
 
-/** The source's list of revoked client certificates, if it has the form that the spec takes. */
+/** The source's list of revoked certificates, if it has the form that the spec takes. */
 function revocationListOf(
   installation: SourceInstallation,
   { container, flags }: SourceEtcdSettings,
+  side: 'client' | 'peer' = 'client',
 ): SpecWithNotes<object | undefined> {
-  const path = flags.get('client-crl-file') ?? '';
+  const path = flags.get(`${side}-crl-file`) ?? '';
   const place = keyRefOfFile(installation, container, path);
   if (place?.kind === 'Secret' && textAt(installation, place)?.includes('BEGIN X509 CRL') === true)
     return { spec: { name: place.name, key: place.key }, notes: [] };
-  const text =
-    'Left out: --client-crl-file. Revoked certificates are let in, unless spec.tls.client.revocationListSecret has the list as PEM.';
+  const text = `Left out: --${side}-crl-file. Revoked certificates are let in, unless spec.tls.${side}.revocationListSecret has the list as PEM.`;
   return { spec: undefined, notes: noteIf(path !== '', 'Access', text) };
 }
 
@@ -266,20 +266,40 @@ function revocationListOf(
  * the source do.
  */
 export function tlsSpecOf(
-  { flags }: SourceEtcdSettings,
+  installation: SourceInstallation,
+  settings: SourceEtcdSettings,
   client: object | undefined,
 ): SpecWithNotes<object | undefined> {
+  const { flags } = settings;
   const hasPeerTLS = flags.has('peer-cert-file') || flags.get('listen-peer-urls')?.includes('https:') === true;
   if (client === undefined && !hasPeerTLS) return { spec: undefined, notes: [] };
   const given = flags.get('tls-min-version') ?? '';
   const minVersion = /^TLS1\.[23]$/.exec(given)?.[0];
+  const peer = peerSpecOf(installation, settings);
   return {
-    spec: { client, peer: { mode: 'Require' }, minVersion },
-    notes: noteIf(
-      given !== '' && minVersion === undefined,
-      'Access',
-      'Left out: --tls-min-version. See spec.tls.minVersion.',
-    ),
+    spec: { client, peer: peer.spec, minVersion },
+    notes: [
+      ...peer.notes,
+      ...noteIf(
+        given !== '' && minVersion === undefined,
+        'Access',
+        'Left out: --tls-min-version. See spec.tls.minVersion.',
+      ),
+    ],
+  };
+}
+
+/** Keeps cert-manager's issuer of the source's peers. A certificate from elsewhere lacks the names of the new members. */
+function peerSpecOf(installation: SourceInstallation, settings: SourceEtcdSettings): SpecWithNotes<object> {
+  const file = keyRefOfFile(installation, settings.container, settings.flags.get('peer-cert-file') ?? '');
+  const issuerRef = file && issuerRefOf(findDataObject(installation, file));
+  if (issuerRef === undefined) return { spec: { mode: 'Require' }, notes: [] };
+  const list = revocationListOf(installation, settings, 'peer');
+  const text =
+    'Peers keep their issuer of cert-manager, which must outlast the old installation. Whoever can use it can read and write all data. For a CA of this cluster alone, remove spec.tls.peer.issuer.';
+  return {
+    spec: { mode: 'Require', issuer: { type: 'CertManager', issuerRef }, revocationListSecret: list.spec },
+    notes: [{ kind: 'Access', text }, ...list.notes],
   };
 }
 

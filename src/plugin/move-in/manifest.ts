@@ -104,7 +104,7 @@ function connectivitySpecOf(
   const feeder = old && feederSecret(installation, settings, old, name);
   const plain = { spec: password.spec && { mode: 'Allow' }, notes: [] };
   const client = old === undefined ? plain : clientTLSSpecOf(installation, settings, old, name, oldNames);
-  const tls = tlsSpecOf(settings, client.spec);
+  const tls = tlsSpecOf(installation, settings, client.spec);
   const endpoints = { urls: urls.spec, passwordSecret: password.spec, tlsSecret: feeder?.spec };
   return {
     spec: {

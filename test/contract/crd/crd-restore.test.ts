@@ -127,6 +127,8 @@ test.each<readonly [RawSpec, string?]>([
   [withSidecar({ ports: [{ containerPort: 2380 }] }), messages.sidecarPort],
   [withSidecar({ ports: [{ name: 'client', containerPort: 80 }] }), messages.sidecarPort],
   [withSidecar({ volumeMounts: [{ name: 'data', mountPath: '/a' }] }), messages.sidecarMountName],
+  [{ tls: { peer: { issuer: { type: 'Secret' } } } }, messages.peerIssuer],
+  [{ tls: { peer: { issuer: { type: 'Secret', secretName: 'a' }, revocationListSecret: { name: 'b' } } } }],
   [{ etcd: { extraArgs: { 'initial-election-tick-advance': 'false' } } }],
 ])('the spec %j', async (...[spec, refusal]) => {
   expect(validationMessages(await env.create({ size: 1, ...spec }))).toEqual(refusal === undefined ? [] : [refusal]);

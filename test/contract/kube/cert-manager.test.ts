@@ -12,12 +12,14 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { parse } from 'yaml';
+import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
 import { configMapKind, secretKind, type Kind, type KubeObject, type Secret } from '../../../src/kube/objects.ts';
 import { certificateFacts, parseCertificateBundle } from '../../../src/pki/certificate.ts';
 import { secretFieldText } from '../../../src/pki/secret-data.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
+import { peerNamesOf } from '../../support/builders/company-pki.ts';
 import { CertificateControllerHarness, tlsSpec } from '../../support/loop/certificates.ts';
 import { startCrdTestEnv, type CrdTestEnv } from '../../support/environments/crd.ts';
 import { moduleFolder } from '../../support/environments/go-module.ts';
@@ -133,4 +135,21 @@ test('clients know another CA before members show a certificate of it', async ()
   ahead += 11 * 60_000;
   await until(async () => (await shown())?.issuer === 'CN=second');
   expect(await known()).toEqual(expect.arrayContaining(['CN=first', 'CN=second']));
+});
+
+test('members get a peer certificate of an RSA intermediate CA, and trust its root', async () => {
+  const at = { namespace, name: 'etcd' };
+  const privateKey = { algorithm: 'RSA', size: 2048 };
+  const spec = { secretName: 'team', commonName: 'team', isCA: true, privateKey, issuerRef: { name: 'company' } };
+  await kube.create(requests, { metadata: { namespace, name: 'team' }, spec });
+  await kube.create(issuers, { metadata: { namespace, name: 'team' }, spec: { ca: { secretName: 'team' } } });
+  const issuer = { type: 'CertManager', issuerRef: { name: 'team' } };
+  await kube.patch(etcdClusters, at, { metadata: {}, spec: { tls: { peer: { issuer } } } });
+  await until(async () => leafIn(await find('etcd-peer-tls'))?.issuer === 'CN=team');
+  const { data } = { ...(await find('etcd-peer-tls')) };
+  const subjectsIn = (file: string) =>
+    parseCertificateBundle(secretFieldText(data, file)).map(({ subject }) => subject);
+  expect(subjectsIn('tls.crt')).toEqual(['CN=peer', 'CN=team']);
+  expect(subjectsIn('ca.crt')).toEqual([expect.stringContaining('etcd peer CA'), 'CN=second']);
+  expect(leafIn(await find('etcd-peer-tls'))?.names).toEqual(peerNamesOf('etcd', namespace).toSorted());
 });

@@ -37,7 +37,15 @@ const shellIn = async (namespace: string): Promise<Shell> =>
 
 const ofApi = (block: CodeBlock): readonly Command[] => commandsOf(block).filter((each) => testedByOf(each) === 'api');
 
-const filesOfUsers = ['key.txt', 'password.txt', 'server.crt', 'server.key', 'intermediate.crt', 'root.crt'];
+const filesOfUsers = [
+  'key.txt',
+  'password.txt',
+  'server.crt',
+  'server.key',
+  'intermediate.crt',
+  'intermediate.key',
+  'root.crt',
+];
 
 describe('the commands of', () => {
   // A scenario runs the commands of the quickstart.

@@ -1,7 +1,8 @@
 // Revocation lists as etcd and people write them.
+import { X509Certificate } from 'node:crypto';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { parseDER, derChildrenOf } from '../../../src/pki/der.ts';
-import { issueRevocationList } from '../../../src/pki/issue.ts';
+import { issueAuthority, issueRevocationList } from '../../../src/pki/issue.ts';
 
 /** Issues an empty certificate revocation list (CRL) of this CA, in DER. Throws if there is no CA. */
 export function revocationListOf(authority: KeyPair | undefined, now: number): Promise<Buffer> {
@@ -12,6 +13,15 @@ export function revocationListOf(authority: KeyPair | undefined, now: number): P
 /** Encodes a DER certificate revocation list as PEM. */
 export const revocationListPEM = (list: Buffer): string =>
   `-----BEGIN X509 CRL-----\n${list.toString('base64')}\n-----END X509 CRL-----\n`;
+
+/** A list as PEM that revokes the first certificate of each text. etcd does not check who has signed it. */
+export async function listRevoking(...certificates: readonly string[]): Promise<string> {
+  const now = Date.now();
+  const serials = certificates.map((pem) => new X509Certificate(pem).serialNumber);
+  return revocationListPEM(
+    await issueRevocationList(await issueAuthority('list', { startsAt: now, endsAt: now }), now, serials),
+  );
+}
 
 /**
  * Converts a DER certificate revocation list to version 1: removes the version field, and shortens the two lengths

@@ -52,7 +52,11 @@ export interface ClusterSpecInput {
       readonly issuer?: object;
       readonly requireCertificate?: boolean;
     };
-    readonly peer?: { readonly mode: 'Disabled' | 'Require' };
+    readonly peer?: {
+      readonly mode: 'Disabled' | 'Require';
+      readonly issuer?: object;
+      readonly revocationListSecret?: object;
+    };
   };
   /** Without the defaults of the API server. */
   readonly auth?: {

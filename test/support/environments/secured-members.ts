@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createEtcd } from '../../../src/etcd/client.ts';
 import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
-import type { MemberTLS } from '../../../src/etcd/tls-arguments.ts';
+import type { MemberTLS, TLSOptions } from '../../../src/etcd/tls-arguments.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueLeaf, issueRevocationList, type Lifetime } from '../../../src/pki/issue.ts';
@@ -98,7 +98,7 @@ export class SecuredMembers {
     await rename(`${folder}-link`, link);
   }
 
-  withTLS(place: MemberSite, { peer, client }: MemberTLS): MemberSite {
+  withTLS(place: MemberSite, { peer, client, ...more }: MemberTLS & Partial<TLSOptions>): MemberSite {
     const folder = join(this.#folder, place.name);
     return {
       ...place,
@@ -115,8 +115,14 @@ export class SecuredMembers {
         revocationList: join(folder, 'ca.crl'),
         minVersion: 'TLS1.2',
         cipherSuites: ['TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256', 'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384'],
+        ...more,
       },
     };
+  }
+
+  /** The path of the file that `setRevocationList` writes. */
+  revocationListOf({ name }: MemberSite): string {
+    return join(this.#folder, name, 'ca.crl');
   }
 
   endpointOf({ host, name }: MemberSite, tls = true): Endpoint {

@@ -2,6 +2,7 @@
 import type { CertificateSources } from '../../../src/controllers/certificates/observe.ts';
 import { reconcileCertificates } from '../../../src/controllers/certificates/reconcile.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
+import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
 import type { TLSProbeResult } from '../../../src/etcd/tls-probe.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
@@ -13,7 +14,8 @@ export class CertificateControllerHarness extends ControllerHarness {
   /** The CA whose certificate each member shows. Undefined: no member answers. */
   shown: string | undefined;
   /** What a new connection to this address gets. */
-  connects: (host: string) => Promise<TLSProbeResult> = () => Promise.resolve({ kind: 'Silent' });
+  connects: (host: string, endpoint: Endpoint, identity: ClientIdentity) => Promise<TLSProbeResult> = () =>
+    Promise.resolve({ kind: 'Silent' });
   readonly sources: CertificateSources;
 
   constructor(env: { readonly kube: Kube; readonly now: number }, around?: WriteInterceptor) {
@@ -23,7 +25,7 @@ export class CertificateControllerHarness extends ControllerHarness {
       domain: 'cluster.local',
       now: () => env.now,
       issuerAt,
-      connectAnew: ({ host }: Endpoint) => this.connects(host),
+      connectAnew: (endpoint: Endpoint, identity: ClientIdentity) => this.connects(endpoint.host, endpoint, identity),
       last: new Map(),
     };
     super(env, (ports, key) => reconcileCertificates({ ...ports, sources }, key), around);

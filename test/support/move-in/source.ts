@@ -24,10 +24,12 @@ const endpoints: Kind<KubeObject> = { apiVersion: 'v1', kind: 'Endpoints', plura
  * Starts etcd 3.4 as a process outside of Kubernetes, as a migration source. Pods reach it through the Service etcd,
  * which has no selector.
  */
-export async function startExternalEtcd(run: ScenarioRun): Promise<Source & { stop(): Promise<unknown> }> {
+export async function startExternalEtcd(
+  run: ScenarioRun,
+  port = 23790,
+): Promise<Source & { stop(): Promise<unknown> }> {
   const { api, local, namespace } = run;
   assertInvariant(local !== undefined, 'the network is not ours');
-  const port = 23790;
   const url = `http://${addressesIn.IPv4.bridge}:${port}`;
   const peerURL = `http://127.0.0.1:${port + 1}`;
   const program = (await ensureBinaries(['etcd-3.4'], () => undefined))('etcd-3.4', 'etcd');

@@ -4,7 +4,16 @@
 // Why one step at a time: docs/decisions/0015-certificates.md
 import { clientModes, peerModes, peerScheme, type MemberTLS } from '../../../etcd/tls-arguments.ts';
 import { isAuthOn } from './auth/auth.ts';
-import { notedTLS, noTLS, trustHash, usesTLS, wantedTLS, type Authorities, type PodTLS } from '../desired/tls.ts';
+import {
+  notedTLS,
+  noTLS,
+  peerChecksOf,
+  trustHash,
+  usesTLS,
+  wantedTLS,
+  type Authorities,
+  type PodTLS,
+} from '../desired/tls.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { areFirstMembersFinal, isFormerMember } from './identity.ts';
@@ -128,6 +137,6 @@ const isListedWithSchemeOf = ({ listed }: ObservedMember, tls: MemberTLS): boole
 export function podTLS(o: Pick<TLSInputs, 'certificates'>, tls: MemberTLS, m?: ObservedMember): PodTLS | undefined {
   if (!usesTLS(tls)) return undefined;
   const { certificates } = o;
-  const isKnown = certificates !== undefined && hasCertificates(o, tls);
-  return { ...tls, trust: isKnown ? trustHash(tls, certificates) : (m?.pod?.tls?.trust ?? '') };
+  if (certificates === undefined || !hasCertificates(o, tls)) return { trust: '', ...m?.pod?.tls, ...tls };
+  return { ...tls, ...peerChecksOf(tls, certificates), trust: trustHash(tls, certificates) };
 }

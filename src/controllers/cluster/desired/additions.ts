@@ -38,7 +38,7 @@ export const sidecarContainers = ({ pod }: EtcdClusterSpec): readonly Raw<V1Cont
 
 /** The Secrets with keys of the operator or of members that sidecars name. Those for applications are allowed. */
 export function forbiddenSidecarSecrets(cluster: string, { pod }: EtcdClusterSpec): readonly string[] {
-  const { client: _, user: __, trust: ___, trial, ...fixed } = tlsNames(cluster);
+  const { client: _, user: __, trust: ___, peerTrial: ____, trial, ...fixed } = tlsNames(cluster);
   const isOurs = (name: string) =>
     [...Object.values(fixed), feederName(cluster)].includes(name) ||
     (name.startsWith(`${cluster}-`) && name.endsWith(trial('')));

@@ -57,7 +57,7 @@ export function desiredPod(input: PodInput): Pod {
     spec: {
       ...made,
       containers: [...made.containers, ...sidecars],
-      volumes: (made.volumes ?? []).map((each) => withTrialSecret(each, cluster.name, member)),
+      volumes: (made.volumes ?? []).map((each) => withTrialSecret(each, cluster.name, member, tls)),
     },
   };
 }

@@ -4,8 +4,9 @@
 // Why the CAs are in the Pod: docs/decisions/0015-certificates.md
 import type { V1EnvVar, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
+import type { PeerTrust } from '../../../crd/helpers/peer-trust.ts';
 import { annotations } from '../../../crd/labels.ts';
-import { tlsNames } from '../../../crd/tls-names.ts';
+import { exclusivePeerName, tlsNames } from '../../../crd/tls-names.ts';
 import { clientPort } from '../../../etcd/arguments.ts';
 import { clientModes, peerModes, type MemberTLS, type TLSOptions } from '../../../etcd/tls-arguments.ts';
 import type { Raw } from '../../../kube/objects.ts';
@@ -17,10 +18,26 @@ import { clientServiceName, peersServiceName, type ClusterName } from './names.t
 export interface Authorities {
   readonly peer: string;
   readonly client: string;
+  readonly peerTrust?: PeerTrust;
 }
 
+/** What a member checks in the certificates of its peers, beyond the defaults. */
+export interface PeerChecks {
+  /** It trusts a CA of another issuer, and so demands the exclusive name. */
+  readonly hasPeerIssuer?: true;
+  readonly hasPeerRevocationList?: true;
+}
+
+export const peerChecksOf = ({ peer }: MemberTLS, { peerTrust = {} }: Authorities): PeerChecks =>
+  peer === 'Off' ? {} : toPeerChecks(peerTrust.issuerCAs !== undefined, peerTrust.hasRevocationList === true);
+
+const toPeerChecks = (hasIssuer: boolean, hasList: boolean): PeerChecks => ({
+  ...(hasIssuer && { hasPeerIssuer: true }),
+  ...(hasList && { hasPeerRevocationList: true }),
+});
+
 /** The peer and client TLS modes of a member's Pod, with the hash of the CAs that it trusts. */
-export interface PodTLS extends MemberTLS {
+export interface PodTLS extends MemberTLS, PeerChecks {
   /** A hash of the CAs that the member trusts. */
   readonly trust: string;
 }
@@ -59,7 +76,7 @@ export const trustHash = (tls: MemberTLS, authorities: Authorities): string => h
 
 /** The peer CA and the client CA of a member, each empty if that side uses no TLS. */
 const usedAuthorities = ({ peer, client }: MemberTLS, authorities: Authorities) => [
-  peer === 'Off' ? '' : authorities.peer,
+  peer === 'Off' ? '' : authorities.peer + (authorities.peerTrust?.issuerCAs ?? ''),
   client === 'Off' ? '' : authorities.client,
 ];
 
@@ -68,19 +85,31 @@ export function tlsOfPod(notes: Annotations = {}): PodTLS | undefined {
   const { [annotations.peerTLS]: peerTLS = '', [annotations.clientTLS]: clientTLS = '' } = notes;
   const tls = notedTLS({ peerTLS, clientTLS });
   const { [annotations.peerAuthorities]: peer = '', [annotations.clientAuthorities]: client = '' } = notes;
-  return usesTLS(tls) ? { ...tls, trust: trustHash(tls, { peer, client }) } : undefined;
+  const checks = toPeerChecks(annotations.peerIssuerCAs in notes, annotations.peerRevocationList in notes);
+  return usesTLS(tls) ? { ...tls, ...checks, trust: trustHash(tls, { peer, client }) } : undefined;
 }
 
 /** The annotations of a Pod with its TLS modes and its trusted CAs. */
 export function tlsAnnotations(tls: MemberTLS, authorities: Authorities): Record<string, string> {
   const [peer, client] = usedAuthorities(tls, authorities);
   return {
-    ...(tls.peer === 'Off' ? {} : { [annotations.peerTLS]: tls.peer, [annotations.peerAuthorities]: peer ?? '' }),
+    ...(tls.peer === 'Off'
+      ? {}
+      : {
+          [annotations.peerTLS]: tls.peer,
+          [annotations.peerAuthorities]: peer ?? '',
+          ...peerTrustAnnotations(authorities),
+        }),
     ...(tls.client === 'Off'
       ? {}
       : { [annotations.clientTLS]: tls.client, [annotations.clientAuthorities]: client ?? '' }),
   };
 }
+
+const peerTrustAnnotations = ({ peerTrust: { issuerCAs, hasRevocationList } = {} }: Authorities) => ({
+  ...(issuerCAs && { [annotations.peerIssuerCAs]: String(issuerCAs.split('BEGIN CERTIFICATE').length - 1) }),
+  ...(hasRevocationList && { [annotations.peerRevocationList]: 'true' }),
+});
 
 /**
  * The Secret with the operator's client certificate, and the server name to verify, for a member with https. Every
@@ -100,22 +129,26 @@ const tlsFolder = '/etc/etcd';
 const trustFolder = `${tlsFolder}/authorities`;
 
 /** The TLS settings for the flags of a member's etcd: modes, certificate paths, minimum version and cipher suites. */
-export const tlsOptions = (cluster: ClusterName, { tls }: EtcdClusterSpec, used: MemberTLS): TLSOptions => ({
+export const tlsOptions = (cluster: ClusterName, { tls }: EtcdClusterSpec, used: PodTLS): TLSOptions => ({
   ...used,
   peerFolder: `${tlsFolder}/peer`,
   clientFolder: `${tlsFolder}/server`,
   peerAuthorities: `${trustFolder}/peer.crt`,
   clientAuthorities: `${trustFolder}/client.crt`,
-  peerName: peerIdentity(cluster),
+  peerName: peerIdentity(cluster, used),
+  peerRevocationList: used.hasPeerRevocationList && `${tlsFolder}/peer/ca.crl`,
   requireCertificate: tls?.client.requireCertificate ?? true,
   revocationList: tls?.client.revocationListSecret && `${tlsFolder}/server/ca.crl`,
   minVersion: tls?.minVersion,
   cipherSuites: tls?.cipherSuites,
 });
 
-/** The DNS name that all members present to each other in their peer certificates. */
-export const peerIdentity = ({ name, namespace, domain }: ClusterName): string =>
-  `${peersServiceName(name)}.${namespace}.svc.${domain}`;
+/**
+ * The DNS name that members demand in peer certificates. The wildcard of every cluster in the namespace matches the
+ * usual one, so that is safe only with a CA of this cluster alone.
+ */
+export const peerIdentity = ({ name, namespace, domain }: ClusterName, { hasPeerIssuer }: PeerChecks): string =>
+  hasPeerIssuer ? exclusivePeerName(name, namespace, domain) : `${peersServiceName(name)}.${namespace}.svc.${domain}`;
 
 /**
  * Variables with which `etcdctl` needs no arguments in the container of a member. Members accept only clients of the
@@ -164,12 +197,19 @@ export function tlsVolumes(cluster: string, tls: MemberTLS | undefined): readonl
 /**
  * Overlays a member's server certificate volume with an optional Secret of its own, so that one member can try a new
  * certificate before all get it. The Pod hash ignores the overlay, because members behave the same with it: none
- * restarts for it.
+ * restarts for it. The same for the peer certificate, if it has another issuer.
  */
-export function withTrialSecret(volume: Raw<V1Volume>, cluster: string, member: string): Raw<V1Volume> {
-  if (volume.name !== 'server-tls') return volume;
-  const { server, trial } = tlsNames(cluster);
-  const sources = [{ secret: { name: server } }, { secret: { name: trial(member), optional: true } }];
+export function withTrialSecret(
+  volume: Raw<V1Volume>,
+  cluster: string,
+  member: string,
+  tls?: PeerChecks,
+): Raw<V1Volume> {
+  const isPeer = volume.name === 'peer-tls' && tls?.hasPeerIssuer === true;
+  if (volume.name !== 'server-tls' && !isPeer) return volume;
+  const { server, peer, trial, peerTrial } = tlsNames(cluster);
+  const [shared, own] = isPeer ? [peer, peerTrial(member)] : [server, trial(member)];
+  const sources = [{ secret: { name: shared } }, { secret: { name: own, optional: true } }];
   return { name: volume.name, projected: { defaultMode: 0o440, sources } };
 }
 

@@ -1,4 +1,5 @@
 // Waits because of TLS: a Secret is wrong, or members refuse the operator. Pure.
+import { rfc3339 } from '../../../values/time.ts';
 import { currentTLS } from '../assess/tls.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -24,7 +25,8 @@ function reportWrongSecret({ cluster: { spec }, certificates }: Observed, unmet?
   const { problems, needsPerson } = { ...certificates };
   if (problems === undefined) return undefined;
   const problem = problems.join(' ');
-  const isAwaited = spec.tls?.client.issuer.type === 'CertManager' && needsPerson !== true;
+  const isAwaited =
+    [spec.tls?.client, spec.tls?.peer].some((side) => side?.issuer?.type === 'CertManager') && needsPerson !== true;
   if (unmet !== undefined && isAwaited)
     return wait('WaitingForCertificates', problem, {
       next: 'cert-manager writes this Secret. If this takes longer than a minute, look at its Certificate.',
@@ -38,6 +40,27 @@ function reportWrongSecret({ cluster: { spec }, certificates }: Observed, unmet?
     action: 'Correct what the message names. Delete a Secret only if the message says so.',
     lacks: unmet ?? [],
   });
+}
+
+/** Open connections between members outlive their certificate. A member that restarts could open no new ones. */
+export function stallOnExpiredPeerCertificate({ now, certificates, members }: Observed): Held | undefined {
+  const { endsAt = Infinity } = { ...certificates?.peerTrust };
+  if (now < endsAt || members.every((m) => currentTLS(m).peer === 'Off')) return undefined;
+  return stalled(
+    'WrongSecret',
+    `A member that restarts cannot rejoin: the peer certificate has expired at ${rfc3339(endsAt)}.`,
+    {
+      next: 'The operator restarts and adds no member until it is renewed. Do not drain nodes meanwhile.',
+      action: 'Renew it with the same CA. If that is not possible, set `spec.tls.peer.issuer` to `{type: Operator}`.',
+      lacks: ['certificates'],
+    },
+  );
+}
+
+/** Reports a change of the peer issuer or of the revocation list that is under way. */
+export function waitForPeerCertificates({ certificates }: Observed): Held | undefined {
+  const message = certificates?.peerTrust?.waitsFor;
+  return message === undefined ? undefined : wait('WaitingForCertificates', message);
 }
 
 /** Stalls if Kubernetes refuses a request that issuing or renewing certificates needs. */

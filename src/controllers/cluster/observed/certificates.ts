@@ -1,5 +1,6 @@
 // The CAs that members trust, as the controller of certificates publishes them in a ConfigMap. Without it, there are no
 // certificates yet. Pure.
+import { parsePeerTrust } from '../../../crd/helpers/peer-trust.ts';
 import { parseRotationNotice, type RotationNotice } from '../../../crd/helpers/rotation-notice.ts';
 import { annotations } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
@@ -55,6 +56,7 @@ function parseCertificateAnnotations(
   return {
     ...(names ? { serverNames: names.split(',') } : {}),
     ...(notice && { notice }),
+    ...parsePeerTrust(notes),
     ...(end === undefined ? {} : { endsAt: parseTimeMs(end) }),
     ...(notes[annotations.certificatesNeedPerson] === 'true' ? { needsPerson: true } : {}),
     ...(refusal === '' ? {} : { refusal }),

@@ -509,3 +509,18 @@ test('sidecars are proposed without their values, unless they need the data', ()
   expect(proposed).toMatch(/sidecars: - name: logs image: .?shipper:1/);
   expect(proposed).not.toMatch(new RegExp(`backup|${password}`));
 });
+
+test('peers keep their issuer of cert-manager, and its revocation list', () => {
+  const files = { ...tlsPair(serverFor('peer')), 'ca.crl': '-----BEGIN X509 CRL-----' };
+  const peers = (annotations: object) =>
+    mounting(
+      { '/peer': secret('peer', files, annotations) },
+      flagged('--peer-cert-file=/peer/tls.crt', '--peer-crl-file=/peer/ca.crl'),
+    );
+  expect(specOf(peers({})).tls.peer).toEqual({ mode: 'Require' });
+  expect(specOf(peers({ 'cert-manager.io/issuer-name': 'company' })).tls.peer).toEqual({
+    mode: 'Require',
+    issuer: { type: 'CertManager', issuerRef: { name: 'company' } },
+    revocationListSecret: { name: 'peer', key: 'ca.crl' },
+  });
+});

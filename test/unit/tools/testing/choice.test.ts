@@ -127,6 +127,8 @@ describe('npm test', () => {
       'move-in-tls',
       'namespace-restore',
       'move-in-outside',
+      'move-in-peer-secret',
+      'peer-issuer',
       'move-in-apiserver',
       'move-in-rollback',
       'move-in-taken-back',

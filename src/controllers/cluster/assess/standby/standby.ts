@@ -5,7 +5,7 @@ import { peerScheme } from '../../../../etcd/tls-arguments.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { feederVotesOf } from '../../desired/standby/feeder.ts';
 import { clientURL, peerURL } from '../../desired/names.ts';
-import { operatorTLSIdentity, notedTLS, peerIdentity, wantedTLS } from '../../desired/tls.ts';
+import { operatorTLSIdentity, notedTLS, peerChecksOf, peerIdentity, wantedTLS } from '../../desired/tls.ts';
 import { isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -160,7 +160,9 @@ export function describeStandbyForFeeder(o: Observed): StandbyTarget {
       clientURL: clientURL(cluster, name, scheme),
     })),
     votes: feederVotesOf(cluster, tls, names.length).map((vote) => vote.peerURL),
-    ...(tls.peer === 'Off' ? {} : { peerName: peerIdentity(cluster) }),
+    ...(tls.peer === 'Off'
+      ? {}
+      : { peerName: peerIdentity(cluster, { ...(o.certificates && peerChecksOf(tls, o.certificates)) }) }),
     ...(serverName === undefined ? {} : { serverName }),
     ...earlierLeaderCheck(o),
   };

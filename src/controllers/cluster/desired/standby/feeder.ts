@@ -42,6 +42,8 @@ export interface FeederInput {
   readonly endpoints: Endpoints;
   /** Of the members. */
   readonly tls: MemberTLS;
+  /** Those of `tls.peer.issuer`. A feeder learns only at its start which name to demand of members. */
+  readonly issuerCAs?: string | undefined;
   readonly program: AgentProgram;
   readonly number: number;
   /** Of the Secret with the key. The kubelet would bring a new key into a running Pod only after a minute. */
@@ -66,13 +68,15 @@ export const feederLabels = ({ name }: ClusterName): Record<string, string> => (
  * number, because a Pod on a dead node keeps its name. No container restarts, so no two processes have the same number.
  */
 export function feederPods(input: FeederInput): PodVariants {
-  const { cluster, spec, endpoints, program, number, secretUID } = input;
+  const { cluster, spec, endpoints, program, number, secretUID, issuerCAs = [] } = input;
   const work = feederPodSpec(input);
   const metadata = {
     name: `${feederName(cluster.name)}-${String(number)}`,
     namespace: cluster.namespace,
     labels: { ...feederLabels(cluster), [labels.feeder]: String(number) },
-    annotations: { [annotations.podHash]: hash([feedSourceOf(endpoints), clientNames(input), secretUID]) },
+    annotations: {
+      [annotations.podHash]: hash([feedSourceOf(endpoints), clientNames(input), secretUID, ...[issuerCAs].flat()]),
+    },
     ownerReferences: ownerReferences(cluster),
   };
   const { pullSecrets } = program;

@@ -111,6 +111,7 @@ function desiredFeederPods(o: Observed, { program, secret }: StandbyFacts, numbe
     spec,
     endpoints,
     tls,
+    issuerCAs: o.certificates?.peerTrust?.issuerCAs,
     program,
     number,
     secretUID: secret?.uid ?? '',

@@ -2,15 +2,16 @@
 import { currentTLS, hasCertificates, haveAllCertificates } from '../../assess/tls.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
-import { reportCertificateProblem } from '../../gates/tls.ts';
+import { reportCertificateProblem, stallOnExpiredPeerCertificate } from '../../gates/tls.ts';
 
 /** The rule that holds back members with TLS until their certificates exist. */
 export const certificatesRule: Rule = {
   name: 'certificates',
-  does: 'Waits until the certificates for members with TLS exist.',
+  does: 'Waits until the certificates for members with TLS exist. Holds back restarts after the peer certificate has expired.',
   avoids: 'A new Pod trusts no CA, so no other member can connect to it.',
   decide(o) {
-    if (isHibernated(o) || haveAllCertificates(o)) return undefined;
+    if (isHibernated(o)) return undefined;
+    if (haveAllCertificates(o)) return stallOnExpiredPeerCertificate(o);
     // Members without TLS are repaired meanwhile.
     const isBlocking = o.members.length === 0 || o.members.some((m) => !hasCertificates(o, currentTLS(m)));
     const lacks = isBlocking ? (['certificates'] as const) : [];
