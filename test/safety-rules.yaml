@@ -44,6 +44,10 @@ test/unit/agent/snapshot/take-snapshot.test.ts:
   - a snapshot that begins again has all writes from before
 test/contract/etcd/etcd-given.test.ts:
   - an open connection does not hide that new ones are refused
+test/unit/controllers/cluster/rules/sidecars.test.ts:
+  - a sidecar that crashes at its start stops at one member
+  - the only member stays while the sidecar of its successor fails
+  - a sidecar gets no data, no key of ours and no privileges
 test/unit/controllers/certificates/as-given.test.ts:
   - members get only what the operator has parsed
   - no member restarts for CAs that fit into no Pod
@@ -77,6 +81,15 @@ test/unit/controllers/certificates/reconcile.test.ts:
   - the next CA issues certificates before the former one ends
   - keys stay out of the record of a look
   - Secrets of others are never overwritten
+test/unit/controllers/certificates/peer-issuer.test.ts:
+  - members that trust another issuer refuse the certificate of another cluster
+  - all members have the exclusive name before one demands it
+  - all members trust a CA before one shows a peer certificate of it
+  - a wrong peer certificate stops at one member
+  - no revocation list refuses a certificate that a member has
+  - no member restarts with an expired peer certificate
+test/unit/controllers/certificates/supplied-ca.test.ts:
+  - members trust an intermediate CA, and never its root
 test/unit/controllers/certificates/trial.test.ts:
   - one member answers a new connection before a certificate goes to all
   - a trial that fails goes back

@@ -61,12 +61,20 @@ export const annotations = {
   data: `${group}/data`,
   damage: `${group}/damage`,
   failedMount: `${group}/failed-mount`,
+  /** On a Pod: the containers from `pod.sidecars`, with commas. Webhooks can add others. */
+  sidecars: `${group}/sidecars`,
   /** On the PVC and on the Pod: how the member uses TLS with its peers, and with clients. Absent: not at all. */
   peerTLS: `${group}/peer-tls`,
   clientTLS: `${group}/client-tls`,
   /** On a Pod: the CAs that its etcd trusts, as PEM. They are files in the container. */
   peerAuthorities: `${group}/peer-authorities`,
   clientAuthorities: `${group}/client-authorities`,
+  /** On a Pod: how many CAs at the end of `peerAuthorities` are those of `tls.peer.issuer`. Absent: none. */
+  peerIssuerCAs: `${group}/peer-issuer-cas`,
+  /** On a Pod: `true` if its etcd checks peers against a revocation list. */
+  peerRevocationList: `${group}/peer-revocation-list`,
+  /** On the ConfigMap with the CAs: a `PeerTrust` as JSON. */
+  peerTrust: `${group}/peer-trust`,
   /** On the ConfigMap with the CAs: when the first certificate expires. */
   certificatesEnd: `${group}/certificates-end`,
   /**
@@ -92,6 +100,10 @@ export const annotations = {
   trustingSince: `${group}/trusting-since`,
   /** On the ConfigMap with the CAs: who must reload which file during a CA rotation, and by when. */
   rotationNotice: `${group}/rotation-notice`,
+  /** On the Secret of a CA: the digest of the CA that a person has supplied last. */
+  suppliedCA: `${group}/supplied-ca`,
+  /** On the Secret of a CA, and on the ConfigMap with the CAs: why the operator has replaced a supplied CA. */
+  refusedCA: `${group}/refused-ca`,
   /** On the Secret of a CA: until when members trust the former CAs. */
   formerUntil: `${group}/former-until`,
   /** On a PVC: the hash of the size and the class that the spec asked for. */

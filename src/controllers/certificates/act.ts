@@ -1,5 +1,6 @@
 // Executes the steps of a certificate plan. Each writes one Secret or ConfigMap, except in a trial.
 import { randomBytes } from 'node:crypto';
+import { serializePeerTrust } from '../../crd/helpers/peer-trust.ts';
 import { serializeRotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -9,9 +10,16 @@ import { Bug } from '../../errors.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMapKind, secretKind, type ConfigMap, type Secret } from '../../kube/objects.ts';
 import { caLifetimeMs, certificateBackdateMs, isCAExpiring } from '../../pki/authority.ts';
-import { toUsableCA, splitPEMCertificates, certificateFacts, type KeyPair } from '../../pki/certificate.ts';
-import { secretFieldText, encodeSecretData, issuerFirstBundleOf, keyPairOf } from '../../pki/secret-data.ts';
+import { firstCertificateOf, splitPEMCertificates, certificateFacts, type KeyPair } from '../../pki/certificate.ts';
+import {
+  secretFieldText,
+  encodeSecretData,
+  issuerFirstBundleOf,
+  keyPairOf,
+  tlsFilesOf,
+} from '../../pki/secret-data.ts';
 import { issueAuthority, issueLeaf } from '../../pki/issue.ts';
+import { readSuppliedAuthority } from '../../pki/supplied-authority.ts';
 import { rfc3339 } from '../../values/time.ts';
 import type { ObservedWithKeys } from './observe.ts';
 import { certManagerCertificateKind, desiredCertificateSpec } from './cert-manager.ts';
@@ -24,9 +32,11 @@ import {
   certificateMetadataOf,
   ownerIdentityOf,
   certificateRefusalOf,
+  storedForSide,
 } from './stored.ts';
 import { beginTrial, endTrial, passTrial, triggerKubeletSync } from './trial-io.ts';
-import type { TlsSide } from './wanted.ts';
+import { needsPeerProbes } from './peer-plan.ts';
+import { issuedSecretName, wantedLeaves, type DesiredLeafSecret, type TlsSide } from './wanted.ts';
 import {
   nameAndNamespaceOf,
   clusterOwnedMetadata,
@@ -50,11 +60,11 @@ const stepExecutors: StepExecutors = {
   KeepAuthority: (kube, seen, { side }) => writeAuthority(kube, seen, side, {}),
   Issue: writeNextPair,
   BringBack: (kube, seen, { leaf }) => writeLeaf(kube, seen, leaf, tlsPairDataOf(seen.stored.lost[leaf.name])),
-  WriteBundle: (kube, seen, { leaf }) => writeLeaf(kube, seen, leaf, {}),
+  WriteBundle: (kube, seen, { leaf }) => writeAndSync(kube, seen, leaf, {}),
   Publish: publishTrustBundle,
   Delete: deleteLeafSecret,
   Copy: writeNextPair,
-  BeginTrial: async (kube, seen, { member, due }) => beginTrial(kube, seen, member, await nextPair(seen, due)),
+  BeginTrial: async (kube, seen, step) => beginTrial(kube, seen, step, await nextPair(seen, step.due)),
   PassTrial: passTrial,
   EndTrial: endTrial,
   Request: requestFromCertManager,
@@ -77,7 +87,7 @@ async function changeAuthority(
   { side, step }: StepOf<'ChangeAuthority'>,
 ): Promise<unknown> {
   const secret = seen.stored.authorities[side];
-  if (step === 'Prepare') return writeAuthority(kube, seen, side, await prepareNextAuthority(seen, side));
+  if (step === 'Prepare') return prepareNextAuthority(kube, seen, side);
   if (secret === undefined) throw new Bug(`no Secret of the ${side} CA for the step ${step}`);
   if (step === 'Forget') return writeAuthority(kube, seen, side, { 'former.crt': '' });
   return writeAuthority(kube, seen, side, promoteNextAuthority(secret), {
@@ -85,32 +95,36 @@ async function changeAuthority(
   });
 }
 
-/** The Secret entries for the next CA: a usable one that a person has written there, or else a new one. */
-async function prepareNextAuthority(
-  { observed, stored }: ObservedWithKeys,
-  side: TlsSide,
-): Promise<Record<string, string>> {
-  const { now, cluster, authorities } = observed;
-  const { issuer, bundle, isChanged } = authorities[side];
-  const theirs = isChanged === true ? keyPairOf(stored.authorities[side]?.data, 'tls') : undefined;
+/** Writes the next CA: a usable one that a person has written into the Secret, or else a new one. */
+async function prepareNextAuthority(kube: Kube, seen: ObservedWithKeys, side: TlsSide): Promise<unknown> {
+  const { now, cluster, authorities } = seen.observed;
+  const { issuer, bundle } = authorities[side];
+  const { found: supplied, why = '' } = await suppliedAuthorityOf(seen, side);
   // The name shows which CA a certificate comes from, so each CA has its own.
   const commonName = `${cluster.metadata?.name ?? ''} ${side} CA ${randomBytes(4).toString('hex')}`;
-  const next =
-    (theirs && usableAuthority(theirs, now)) ??
-    (await issueAuthority(commonName, { startsAt: now - certificateBackdateMs, endsAt: now + caLifetimeMs }));
-  const { digest } = certificateFacts(next.certificate) ?? {};
+  const lifetime = { startsAt: now - certificateBackdateMs, endsAt: now + caLifetimeMs };
+  const next = supplied ?? (await issueAuthority(commonName, lifetime));
+  const { digest = '' } = { ...certificateFacts(next.certificate) };
   const former = splitPEMCertificates(bundle).filter((block) => certificateFacts(block)?.digest !== digest);
   const rest = issuer === undefined ? { ...emptyKeyPair, 'former.crt': former.join('') } : {};
-  return { ...rest, 'next.crt': next.certificate, 'next.key': next.key };
+  const notes = { [annotations.refusedCA]: why, ...(supplied && { [annotations.suppliedCA]: digest }) };
+  return writeAuthority(kube, seen, side, { ...rest, 'next.crt': next.certificate, 'next.key': next.key }, notes);
 }
 
-/**
- * The CA that a person has written into the Secret, if it is usable. It can be any certificate, and one that expires
- * soon would be replaced at once.
- */
-function usableAuthority(pair: KeyPair, now: number): KeyPair | undefined {
-  const facts = certificateFacts(pair.certificate);
-  return facts === undefined || facts.startsAt > now || isCAExpiring(facts, now) ? undefined : toUsableCA(pair);
+/** The CA that a person has written into the Secret, or why another one replaces it. Empty if there is none. */
+async function suppliedAuthorityOf(
+  { observed: o, stored }: ObservedWithKeys,
+  side: TlsSide,
+): Promise<{ readonly found?: KeyPair; readonly why?: string }> {
+  const { data, metadata } = { ...stored.authorities[side] };
+  const { issuer } = o.authorities[side];
+  if (issuer !== undefined) {
+    const why = isCAExpiring(issuer, o.now) ? 'it expires within two years' : 'an EtcdOperation asks for another CA';
+    return issuer.digest === metadata?.annotations?.[annotations.suppliedCA] ? { why } : {};
+  }
+  if (secretFieldText(data, 'tls.crt') === '') return {};
+  const names = wantedLeaves(o.cluster, o.domain).flatMap((leaf) => (leaf.side === side ? leaf.names : []));
+  return readSuppliedAuthority(tlsFilesOf(data), names, o.now);
 }
 
 /** Empty `tls.crt` and `tls.key` entries. Kubernetes demands these fields in a TLS Secret. */
@@ -126,7 +140,7 @@ function promoteNextAuthority(secret: Secret): Record<string, string> {
     'next.crt': '',
     'next.key': '',
     'former.crt': joinPemBundles(
-      keyPairOf(secret.data, 'tls')?.certificate ?? '',
+      firstCertificateOf(keyPairOf(secret.data, 'tls')?.certificate ?? ''),
       secretFieldText(secret.data, 'former.crt'),
     ),
   };
@@ -141,9 +155,22 @@ const formerAuthorityDeadline = ({ observed }: ObservedWithKeys): string =>
 
 /** Writes a newly issued or copied certificate and its key into a leaf's Secret. */
 async function writeNextPair(kube: Kube, seen: ObservedWithKeys, step: NextPairStep): Promise<void> {
-  await writeLeaf(kube, seen, step.leaf, await nextPair(seen, step));
+  await writeAndSync(kube, seen, step.leaf, await nextPair(seen, step));
   // Without a trial, clients possibly wait for it.
   if (step.leaf.name === 'server') await triggerKubeletSync(kube, seen.stored.members, seen.observed.now);
+}
+
+/** Writes a leaf's Secret. The kubelets hear of it at once if a change of the peer issuer or list waits for them. */
+async function writeAndSync(
+  kube: Kube,
+  seen: ObservedWithKeys,
+  leaf: DesiredLeafSecret,
+  pair: Record<string, string>,
+): Promise<void> {
+  const { observed, stored } = seen;
+  await writeLeaf(kube, seen, leaf, pair);
+  if (leaf.name === 'peer' && needsPeerProbes(observed))
+    await triggerKubeletSync(kube, stored.peer.members, observed.now);
 }
 
 /** A leaf's next `tls.crt` and `tls.key`: issued by the operator's CA, or copied from another issuer's Secret. */
@@ -151,7 +178,7 @@ async function nextPair(
   { observed, stored }: ObservedWithKeys,
   { kind, leaf }: NextPairStep,
 ): Promise<Record<string, string>> {
-  if (kind === 'Copy') return tlsPairDataOf(stored.issued);
+  if (kind === 'Copy') return tlsPairDataOf(storedForSide(stored, leaf.side).issued);
   const secret = stored.authorities[leaf.side];
   const authority = keyPairOf(secret?.data, 'tls');
   if (authority === undefined) throw new Bug(`no CA for ${leaf.secret}`);
@@ -159,20 +186,24 @@ async function nextPair(
   const { commonName, names } = leaf;
   const lifetime = { startsAt: now - certificateBackdateMs, endsAt: now + certificateDurationMs(observed) };
   const pair = await issueLeaf(authority, { commonName, names, ...lifetime });
-  return { 'tls.crt': pair.certificate, 'tls.key': pair.key };
+  // A client that knows only the root needs the CAs in between.
+  const between = splitPEMCertificates(leaf.name === 'server' ? authority.certificate : '').filter(isIntermediate);
+  return { 'tls.crt': pair.certificate + between.join(''), 'tls.key': pair.key };
 }
 
-/** Creates or updates the cert-manager Certificate for the members' server certificate. */
+const isIntermediate = (block: string): boolean => certificateFacts(block)?.subject !== certificateFacts(block)?.issuer;
+
+/** Creates or updates the cert-manager Certificate for a certificate of the members. */
 function requestFromCertManager(kube: Kube, seen: ObservedWithKeys, { leaf }: StepOf<'Request'>): Promise<unknown> {
   const { cluster } = seen.observed;
   const spec = desiredCertificateSpec(cluster, leaf);
-  const found = seen.stored.request;
+  const found = storedForSide(seen.stored, leaf.side).request;
   if (found !== undefined)
     return kube.patch(certManagerCertificateKind, nameAndNamespaceOf(found), {
       metadata: withPreconditions(found, {}),
       spec,
     });
-  const metadata = clusterOwnedMetadata(seen, tlsNames(cluster.metadata?.name ?? '').issued);
+  const metadata = clusterOwnedMetadata(seen, issuedSecretName(cluster, leaf.side) ?? '');
   return kube.create(certManagerCertificateKind, {
     apiVersion: certManagerCertificateKind.apiVersion,
     kind: certManagerCertificateKind.kind,
@@ -222,6 +253,8 @@ function publishTrustBundle(
     ...(endsAt === undefined ? {} : { [annotations.certificatesEnd]: endsAt }),
     ...(trustingSince === undefined ? {} : { [annotations.trustingSince]: trustingSince }),
     [annotations.serverNames]: published.serverNames ?? '',
+    [annotations.peerTrust]: serializePeerTrust(published.peerTrust),
+    [annotations.refusedCA]: published.refusedCA ?? '',
     [annotations.rotationNotice]: serializeRotationNotice(notice),
     [annotations.certificateUsers]: users.join(),
     [annotations.certificateProblems]: problems.join('\n'),

@@ -1,5 +1,6 @@
 // The Secrets and the ConfigMap with certificates, as Kubernetes stores them. Keys stay in `StoredCertificates`, which
 // is never logged.
+import { parsePeerTrust } from '../../crd/helpers/peer-trust.ts';
 import { parseRotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
@@ -11,7 +12,7 @@ import {
   type CertificateFacts,
   type KeyPair,
 } from '../../pki/certificate.ts';
-import { caBundleOf, secretFieldText, keyPairOf, type SecretData } from '../../pki/secret-data.ts';
+import { caBundleOf, caChainsOf, secretFieldText, keyPairOf, type SecretData } from '../../pki/secret-data.ts';
 import { hash } from '../../values/hash.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -23,20 +24,29 @@ import type { LeafName, TlsSide } from './wanted.ts';
  * The raw Kubernetes objects of a cluster's CAs and certificates, with their private keys, by what they are for. Absent
  * where there is no Secret.
  */
-export interface StoredCertificates {
+export interface StoredCertificates extends StoredExternalCertificate {
   readonly authorities: Readonly<Partial<Record<TlsSide, Secret>>>;
   readonly leaves: Readonly<Partial<Record<LeafName, Secret>>>;
   /** Deleted since the last reconcile. */
   readonly lost: Readonly<Partial<Record<LeafName, Secret>>>;
   readonly trust?: ConfigMap;
+  /** The inherited fields are those of the server certificate. */
+  readonly peer: StoredExternalCertificate;
+}
+
+/** The objects for a server or peer certificate from another issuer, and for its canary. */
+export interface StoredExternalCertificate {
   /** From another issuer than the operator. */
-  readonly issued?: Secret;
+  readonly issued?: Secret | undefined;
   /** For cert-manager. */
-  readonly request?: CertManagerCertificate;
-  /** The Pods that show clients a certificate. */
+  readonly request?: CertManagerCertificate | undefined;
+  /** The Pods that have this certificate. */
   readonly members: readonly Pod[];
   readonly trial?: { readonly member: string; readonly secret: Secret } | undefined;
 }
+
+export const storedForSide = (stored: StoredCertificates, side: TlsSide): StoredExternalCertificate =>
+  side === 'peer' ? stored.peer : stored;
 
 /** The CAs that members have now, whatever the Secret of the CA says. */
 export interface AuthoritiesInUse {
@@ -57,10 +67,11 @@ export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesI
   const [issuer, next] = [keyPairOf(data, 'tls'), keyPairOf(data, 'next')].map(certificateOfPair);
   const owners = (metadata?.ownerReferences ?? []).map(({ uid }) => uid);
   const isLost = issuer === undefined && next === undefined;
-  if (isLost || !isTrusted(issuer, inUse) || !hasIssuer(data, inUse))
+  if (isLost || !isAccepted(issuer, data, inUse))
     return {
       former: parseCertificateBundle(inUse.bundle),
       bundle: inUse.bundle,
+      chains: '',
       owners,
       ...(isLost ? {} : { isChanged: true }),
     };
@@ -69,11 +80,16 @@ export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesI
     issuer,
     next,
     former,
-    ...formerUntilOf(metadata),
-    bundle: caBundleOf(data),
+    ...authorityNotesOf(metadata),
+    bundle: caBundleOf(data, inUse.bundle),
+    chains: caChainsOf(data),
     owners,
   });
 }
+
+/** Whether the CA needs no check and no rotation. One that a person supplies for a new cluster has no `next.crt` yet. */
+const isAccepted = (issuer: CertificateFacts | undefined, data: SecretData, inUse: AuthoritiesInUse): boolean =>
+  isTrusted(issuer, inUse) && hasIssuer(data, inUse) && (inUse.bundle !== '' || data?.['next.crt'] !== undefined);
 
 /** Whether every member trusts the CA. Only such a CA issues certificates. */
 const isTrusted = (issuer: CertificateFacts | undefined, { trusted }: AuthoritiesInUse): boolean =>
@@ -81,14 +97,13 @@ const isTrusted = (issuer: CertificateFacts | undefined, { trusted }: Authoritie
 
 /** Whether the Secret of a CA still has the CA that issued the certificates in use. */
 function hasIssuer(data: SecretData, { bundle, issuer }: AuthoritiesInUse): boolean {
-  const kept = parseCertificateBundle(caBundleOf(data)).map(({ digest }) => digest);
+  const kept = parseCertificateBundle(caBundleOf(data, bundle)).map(({ digest }) => digest);
   return parseCertificateBundle(bundle).every(({ subject, digest }) => subject !== issuer || kept.includes(digest));
 }
 
-/** Until when the former CA stays trusted, from the annotation of the CA's Secret. */
-function formerUntilOf(metadata: ObjectMeta | undefined): Pick<ObservedAuthority, 'formerUntil'> {
-  const until = metadata?.annotations?.[annotations.formerUntil];
-  return until === undefined ? {} : { formerUntil: parseTimeMs(until) };
+function authorityNotesOf(metadata: ObjectMeta | undefined): Pick<ObservedAuthority, 'formerUntil' | 'refusal'> {
+  const { [annotations.formerUntil]: until, [annotations.refusedCA]: refusal } = { ...metadata?.annotations };
+  return { ...(until === undefined ? {} : { formerUntil: parseTimeMs(until) }), ...(refusal ? { refusal } : {}) };
 }
 
 /** The parsed certificate of a key pair, if there is one. */
@@ -131,17 +146,19 @@ export function observeLeaf({ metadata, data }: Secret): ObservedLeaf {
 
 /** Parses the trust ConfigMap. Undefined if it has no CA: then it only has problems. */
 export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): PublishedTrust | undefined {
-  const notes = metadata?.annotations ?? {};
+  const notes = { ...metadata?.annotations };
   const { 'peer-ca.crt': peer = '', 'client-ca.crt': client = '' } = data;
   if (peer === '' && client === '') return undefined;
-  const serverNames = notes[annotations.serverNames];
+  const { [annotations.serverNames]: serverNames, [annotations.refusedCA]: refusedCA } = notes;
   return {
     bundles: { peer, client },
     ...(serverNames ? { serverNames } : {}),
+    ...(refusedCA ? { refusedCA } : {}),
     endsAt: notes[annotations.certificatesEnd],
     trustingSince: notes[annotations.trustingSince],
     users: (notes[annotations.certificateUsers] ?? '').split(',').filter((name) => name !== ''),
     notice: parseRotationNotice(notes),
+    ...parsePeerTrust(notes),
   };
 }
 

@@ -1,5 +1,6 @@
 // The CAs that members trust, as the controller of certificates publishes them in a ConfigMap. Without it, there are no
 // certificates yet. Pure.
+import { parsePeerTrust } from '../../../crd/helpers/peer-trust.ts';
 import { parseRotationNotice, type RotationNotice } from '../../../crd/helpers/rotation-notice.ts';
 import { annotations } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
@@ -17,6 +18,8 @@ export interface Certificates extends Authorities {
   readonly trustingSince?: number;
   /** What applications must do for a CA rotation. */
   readonly notice?: RotationNotice;
+  /** Which supplied CA the operator has replaced, and why. */
+  readonly refusedCA?: string;
   /** What people must correct in Secrets that the spec names, as sentences. Absent if there is nothing. */
   readonly problems?: readonly string[];
   /** One of these problems does not end by itself. */
@@ -29,11 +32,12 @@ export interface Certificates extends Authorities {
 export function findTrustedCAs(cluster: string, configMaps: readonly ConfigMap[]): Certificates | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === tlsNames(cluster).trust);
   if (found === undefined) return undefined;
-  const { [annotations.trustingSince]: since } = { ...found.metadata?.annotations };
+  const { [annotations.trustingSince]: since, [annotations.refusedCA]: refusedCA } = { ...found.metadata?.annotations };
   return {
     peer: found.data?.['peer-ca.crt'] ?? '',
     client: found.data?.['client-ca.crt'] ?? '',
     ...(since === undefined ? {} : { trustingSince: parseTimeMs(since) }),
+    ...(refusedCA ? { refusedCA } : {}),
     ...parseCertificateAnnotations(found.metadata?.annotations),
   };
 }
@@ -52,6 +56,7 @@ function parseCertificateAnnotations(
   return {
     ...(names ? { serverNames: names.split(',') } : {}),
     ...(notice && { notice }),
+    ...parsePeerTrust(notes),
     ...(end === undefined ? {} : { endsAt: parseTimeMs(end) }),
     ...(notes[annotations.certificatesNeedPerson] === 'true' ? { needsPerson: true } : {}),
     ...(refusal === '' ? {} : { refusal }),

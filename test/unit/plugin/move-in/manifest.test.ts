@@ -493,3 +493,34 @@ test('variables and files that the manifest lacks are proposed, without secret v
     volumeMounts: container.volumeMounts.slice(0, 1),
   });
 });
+
+test('initial-election-tick-advance is carried over', () => {
+  expect(specOf(flagged('--initial-election-tick-advance=false')).etcd.extraArgs).toEqual({
+    'initial-election-tick-advance': 'false',
+  });
+});
+
+test('sidecars are proposed without their values, unless they need the data', () => {
+  const containers = [
+    { name: 'logs', image: 'shipper:1', args: [password], env: env({ TOKEN: password }) },
+    { name: 'backup', image: 'backup:1', volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+  ];
+  const proposed = section('OPTIONAL', { container: {}, pod: { containers } });
+  expect(proposed).toMatch(/sidecars: - name: logs image: .?shipper:1/);
+  expect(proposed).not.toMatch(new RegExp(`backup|${password}`));
+});
+
+test('peers keep their issuer of cert-manager, and its revocation list', () => {
+  const files = { ...tlsPair(serverFor('peer')), 'ca.crl': '-----BEGIN X509 CRL-----' };
+  const peers = (annotations: object) =>
+    mounting(
+      { '/peer': secret('peer', files, annotations) },
+      flagged('--peer-cert-file=/peer/tls.crt', '--peer-crl-file=/peer/ca.crl'),
+    );
+  expect(specOf(peers({})).tls.peer).toEqual({ mode: 'Require' });
+  expect(specOf(peers({ 'cert-manager.io/issuer-name': 'company' })).tls.peer).toEqual({
+    mode: 'Require',
+    issuer: { type: 'CertManager', issuerRef: { name: 'company' } },
+    revocationListSecret: { name: 'peer', key: 'ca.crl' },
+  });
+});
