@@ -37,10 +37,12 @@ describe('the Go modules of tools/', () => {
   });
 
   test('each module asks for the Go that the first command checks for', () => {
-    const asked = buildNames
-      .filter((build) => build !== 'writer')
-      .map((build) => /^go (\S+)$/m.exec(goMod(build))?.[1]);
+    const asked = buildNames.filter((build) => !['writer', 'argo-cd'].includes(build)).map(goVersionOf);
     expect(new Set(asked)).toEqual(new Set([versions.go]));
+  });
+
+  test("docs/dependencies.md names the later patch of Go that Argo CD's engine asks for", () => {
+    expect(readFileSync('docs/dependencies.md', 'utf8')).toContain(`The engine needs Go ${goVersionOf('argo-cd')}`);
   });
 
   test('every program of a public module is a tool of its go.mod, so that `go mod tidy` keeps it', () => {
@@ -89,6 +91,10 @@ test("the operator's own version is that of package.json, of the charts and of t
 
 function goMod(build: BuildName): string {
   return readFileSync(join(catalog[build].folder, 'go.mod'), 'utf8');
+}
+
+function goVersionOf(build: BuildName): string {
+  return /^go (\S+)$/m.exec(goMod(build))?.[1] ?? 'none';
 }
 
 function required(build: BuildName): Record<string, string> {
