@@ -86,3 +86,6 @@ export function formatBytes(count: number): string {
   const digits = value >= 100 || unit === 0 ? 0 : 1;
   return `${String(Number(value.toFixed(digits)))}${byteUnits[unit] ?? ''}`;
 }
+
+/** As `formatBytes`, for a sentence, where a number without a suffix needs its unit. */
+export const describeBytes = (count: number): string => `${formatBytes(count)}${count < 1024 ? ' bytes' : ''}`;

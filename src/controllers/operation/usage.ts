@@ -7,7 +7,7 @@ import type { UsageReport } from '../../crd/schema/usage.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { hash } from '../../values/hash.ts';
-import { formatBytes, wholeQuantity } from '../../values/quantity.ts';
+import { describeBytes, wholeQuantity } from '../../values/quantity.ts';
 import { parseJsonAs } from '../agent-pod/answer.ts';
 import { agentContainerOf, type AgentProgram } from '../agent-pod/container.ts';
 import { chooseSnapshotMember, operatorCredentialMounts } from '../agent-pod/member.ts';
@@ -81,7 +81,7 @@ function progressAfterSuccess(o: ObservedOperation, { status }: EtcdCluster, pod
 }
 
 const formatTotals = ({ fileBytes, liveBytes, oldBytes, freeBytes }: UsageReport): string =>
-  `The database has ${formatBytes(fileBytes)}: ${formatBytes(liveBytes)} of live data, ${formatBytes(oldBytes)} of old revisions and ${formatBytes(freeBytes)} of free space. status.usage has the report.`;
+  `The database has ${describeBytes(fileBytes)}: ${describeBytes(liveBytes)} of live data, ${describeBytes(oldBytes)} of old revisions and ${describeBytes(freeBytes)} of free space. status.usage has the report.`;
 
 const analyzing = inProgress(
   'AnalyzingUsage',

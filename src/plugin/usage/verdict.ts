@@ -2,7 +2,7 @@
 import { storedBytesOf } from '../../crd/helpers/usage.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { RankedName, UsageReport } from '../../crd/schema/usage.ts';
-import { formatBytes } from '../../values/quantity.ts';
+import { formatBytes, describeBytes } from '../../values/quantity.ts';
 import { pluginCommandFor } from '../command.ts';
 import { formatCount, formatShare, formatWriters } from './tables.ts';
 
@@ -61,7 +61,7 @@ const remedyFor = (report: UsageReport, part: MainPart) => (hasLeakedLeases(repo
 /** Says what takes most of the file, and whose it is. */
 function contentsOf(report: UsageReport, part: MainPart): readonly string[] {
   if (hasLeakedLeases(report)) return [describeLeakedLeases(report)];
-  const amount = `${formatBytes(report[part])}${report[part] < 1024 ? ' bytes' : ''}`;
+  const amount = describeBytes(report[part]);
   return [`The file has ${amount} of ${partNames[part]}.`, ...originOf(report, part), ...overheadOf(report)];
 }
 
