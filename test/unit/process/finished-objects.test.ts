@@ -191,11 +191,12 @@ describe('a schedule', () => {
     return env;
   }
 
-  test('makes no request until its next run, which is on time', async () => {
+  test('reads only its PVC until its next run, twice a minute, and that run is on time', async () => {
     const env = await running();
     expect(reads.length).toBeLessThanOrEqual(4);
     otherReads = [];
-    expect([await wait(env, 3_535), otherReads]).toEqual([[], []]);
+    expect([await wait(env, 3_535), [...new Set(otherReads)]]).toEqual([[], ['get PersistentVolumeClaim']]);
+    expect(otherReads.length).toBeLessThanOrEqual(3_535 / 30);
     await wait(env, 5);
     expect(await env.names()).toContain('nightly-20260101-1300');
   });
