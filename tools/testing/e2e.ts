@@ -21,7 +21,7 @@ type ChosenScenarios = Pick<TestSelection, 'scenarios' | 'builds'>;
 /** Scenarios that share their clusters. */
 type Batch = ChosenScenarios & { readonly ipFamily: IPFamily };
 
-const cloudDeadlineFactor = 2;
+const cloudDeadlineFactor = 3;
 
 /** Runs the chosen scenarios. One that could not start counts as failed. */
 export async function runE2e(options: TestOptions, choice: ChosenScenarios, log: Report): Promise<StepResult> {
