@@ -157,44 +157,63 @@ export const tlsRotation: Scenario = {
   name: 'ca-replaced',
   level: 'full',
   group: 'namespace',
-  run: (run) => rotate(run),
+  run: async (run) => {
+    await applyCluster(run, 'etcd', { size: 3, tls: secure });
+    await expectModes(run, 'Require Require');
+    const writer = await startWriter(run, 'etcd', { rate: 5 });
+    await askForAuthorities(run);
+    await expectServedThroughout(writer, 3);
+    // A client reads the CAs only when it starts.
+    await expectRotated(run, await startWriter(run, 'etcd', { name: 'restarted-writer', rate: 5 }));
+  },
 };
 
-/** Only the first wait has its ten minutes: it counts from a time in the certificate of the new CA. */
+/**
+ * Only the first wait has its ten minutes: it counts from a time in the certificate of the new CA. With slow starts,
+ * the first rollout can take longer than that. So the writer starts as soon as its Secret has both CAs.
+ */
 export const tlsShortRotation: Scenario = {
   name: 'ca-replaced-sooner',
   level: 'full',
   group: 'namespace',
-  run: (run) => rotate(run, shortenLastWait),
+  run: async (run) => {
+    await setStartDelay(run, 0);
+    await applyCluster(run, 'etcd', { size: 3, tls: secure });
+    await expectModes(run, 'Require Require');
+    await setStartDelay(run, 60);
+    await requestRotation(run);
+    await until('the Secret of applications to have both CAs', async () => {
+      const { data } = await run.api.get(secretKind, { namespace: run.namespace, name: 'etcd-client-tls' });
+      const count = splitPEMCertificates(atob(data?.['ca.crt'] ?? '')).length;
+      return count === 2 ? { is: true } : { seen: `${count} CAs` };
+    });
+    const writer = await startWriter(run, 'etcd', { rate: 5 });
+    await shortenLastWait(run, writer);
+    await expectRotated(run, writer);
+  },
 };
 
-async function rotate(run: ScenarioRun, meanwhile?: (run: ScenarioRun, writer: Writer) => Promise<void>) {
-  await setStartDelay(run, 0);
-  await applyCluster(run, 'etcd', { size: 3, tls: secure });
-  await expectModes(run, 'Require Require');
-  await setStartDelay(run, 60);
-  const writer = await startWriter(run, 'etcd', { rate: 5 });
-  await askForAuthorities(run);
-  await expectServedThroughout(writer, 3);
-  // A client reads the CAs only when it starts.
-  const restarted = await startWriter(run, 'etcd', { name: 'restarted-writer', rate: 5 });
-  await meanwhile?.(run, restarted);
+async function expectRotated(run: ScenarioRun, writer: Writer): Promise<void> {
   const place = { namespace: run.namespace, name: 'rotate' };
   const watch = (signal: AbortSignal) => run.api.watch(etcdOperations, place, signal);
   const isDone = ({ object: { status } }: WatchEvent<EtcdOperation>) =>
     status?.result === 'Succeeded' ? { is: true } : { seen: status?.message ?? 'no status yet' };
   await untilWatched('the old CAs to be forgotten', watch, isDone, 2_300);
   await trustEach(run, 1);
-  await expectServedThroughout(restarted, 3);
+  await expectServedThroughout(writer, 3);
 }
 
 /** Dates the certificates of the new CAs back, once kubelets have had the time to deliver them. */
 async function shortenLastWait({ api, namespace }: ScenarioRun, writer: Writer): Promise<void> {
-  await until('the new CAs to issue certificates', async () => {
-    const all = await api.list(secretKind, { namespace });
-    const switched = all.filter(({ data }) => (data?.['former.crt'] ?? '') !== '');
-    return switched.length === 2 ? { is: true } : { seen: `${switched.length} of them do` };
-  });
+  await until(
+    'the new CAs to issue certificates',
+    async () => {
+      const all = await api.list(secretKind, { namespace });
+      const switched = all.filter(({ data }) => (data?.['former.crt'] ?? '') !== '');
+      return switched.length === 2 ? { is: true } : { seen: `${switched.length} of them do` };
+    },
+    900,
+  );
   // At five writes a second, this is longer than a kubelet needs for a Secret.
   await writer.waitForWrites(500);
   const metadata = { annotations: { [annotations.writtenAt]: new Date(Date.now() - hour).toISOString() } };
@@ -208,10 +227,14 @@ async function shortenLastWait({ api, namespace }: ScenarioRun, writer: Writer):
 
 /** Resolves when all members trust the old and the new CA. */
 async function askForAuthorities(run: ScenarioRun): Promise<void> {
+  await requestRotation(run);
+  await trustEach(run, 2);
+}
+
+async function requestRotation(run: ScenarioRun): Promise<void> {
   const metadata = { name: 'rotate', namespace: run.namespace };
   const spec = { clusterName: 'etcd', type: 'RotateCertificates', ignoreWindow: false } as const;
   await run.api.create(etcdOperations, { metadata, spec });
-  await trustEach(run, 2);
 }
 
 const trustEach = (run: ScenarioRun, count: number): Promise<unknown> =>
