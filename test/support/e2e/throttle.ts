@@ -46,7 +46,7 @@ export function createThrottle(
 }
 
 const staggerMs = 8000;
-const maxWaitingWeightPerCore = 6;
+const maxWaitingWeightPerCore = 4;
 
 /**
  * A throttle for scenarios that mostly wait for Pods. They start a few seconds apart, so that their Pods do not all
