@@ -7,11 +7,10 @@ import { localClusterOf } from '../support/e2e/nodes.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { expectStays, expectThroughout, until } from '../support/e2e/wait.ts';
-import { requireTLS } from '../support/tenants/scenario.ts';
 
 const recovery = { replaceAfter: '10s' };
 const clusters: Readonly<Record<string, ClusterSpecInput>> = {
-  current: { recovery, tls: requireTLS },
+  current: { recovery },
   oldest: { recovery, version: '3.4.31' },
 };
 const forEachCluster = <T>(work: (name: string) => Promise<T>) => Promise.all(Object.keys(clusters).map(work));

@@ -69,7 +69,7 @@ export const quorumRule = {
       stallOnDataLoss(o, count) ??
       waitForDefragmentation(count) ??
       stallOnAuthentication(o, count) ??
-      stallOnHangingMembers(o, count, hasStoppedSyncing) ??
+      stallOnStoppedSyncs(o, count) ??
       waitForSlowMembers(o, voters, count.needed) ??
       stallOnUnreachable(o, count) ??
       reportMissingVoters(o, count)
@@ -81,7 +81,7 @@ export const quorumRule = {
 const reportMissingVoters = (o: Observed, count: QuorumCount): Held =>
   stallOnCrashLoop(o, count) ??
   stallOnDNS(o, count) ??
-  stallOnHangingMembers(o, count, isHanging) ??
+  stallOnHangingMembers(o, count) ??
   waitForStartingMembers(o, count) ??
   waitForElection(o, count) ??
   stallOnQuorumLoss(o, count);
@@ -193,18 +193,30 @@ function stallOnDNS(o: Observed, { voters, needed }: QuorumCount): Held | undefi
   });
 }
 
-/** Whether the member has completed no fsync for longer than a large request or a hash can explain. */
-const hasStoppedSyncing = (o: Observed, m: ObservedMember): boolean =>
-  !awaitsLeader(m) && hasTimerLasted(o, unsyncedTimer(m), hashDeadlineMs(o));
+/**
+ * Stalls if a quorum needs members that have completed no fsync for longer than a large request or a hash can explain.
+ * Others can be without a leader meanwhile: an election needs an fsync too.
+ */
+function stallOnStoppedSyncs(o: Observed, count: QuorumCount): Held | undefined {
+  const stopped = count.voters.filter(
+    (m) => !awaitsLeader(m) && hasTimerLasted(o, unsyncedTimer(m), hashDeadlineMs(o)),
+  );
+  const others = count.voters.filter((m) => !stopped.includes(m) && !awaitsLeader(m));
+  return stopped.length === 0 || others.length >= count.needed ? undefined : stalledDisks(o, count, stopped);
+}
 
-/** Stalls if a quorum needs members that hang. */
-function stallOnHangingMembers(o: Observed, count: QuorumCount, hangs: typeof isHanging): Held | undefined {
-  const hanging = count.voters.filter((m) => hangs(o, m));
-  if (count.voters.length - hanging.length >= count.needed) return undefined;
-  const message = `The cluster accepts no writes: etcd hangs on ${formatMemberNames(hanging)}, probably on stalled disks.`;
+/** Stalls if a quorum needs members that cannot even read their own database. */
+function stallOnHangingMembers(o: Observed, count: QuorumCount): Held | undefined {
+  const hanging = count.voters.filter((m) => isHanging(o, m));
+  return count.voters.length - hanging.length >= count.needed ? undefined : stalledDisks(o, count, hanging);
+}
+
+function stalledDisks(o: Observed, count: QuorumCount, hanging: readonly ObservedMember[]): Held {
+  const rest = count.voters.some((m) => !hanging.includes(m) && awaitsLeader(m)) ? ' The others elect no leader.' : '';
+  const message = `The cluster accepts no writes: etcd hangs on ${formatMemberNames(hanging)}, probably on stalled disks.${rest}`;
   return stalled('QuorumLost', message, {
     next: `${describeQuorumCondition(count)} The operator deletes nothing.`,
-    action: `Check the volumes and their storage system, and read the log: ${kubectl(o, `logs ${hanging[0]?.name ?? ''}`)}.`,
+    action: `Check the volumes of all members and their storage system, and read the log: ${kubectl(o, `logs ${hanging[0]?.name ?? ''}`)}.`,
     ...lacksQuorum,
   });
 }

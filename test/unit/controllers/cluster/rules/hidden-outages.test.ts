@@ -143,13 +143,21 @@ describe('without a quorum', () => {
       mentions: ['stalled disks'],
     },
   });
-  test('slow members have stalled disks after a minute without an fsync', () => {
-    const slow = keepingAnswers(all(unreachable('slow', { slow: true, raft: raft(true) })));
+  const isSlow = unreachable('slow', { slow: true, raft: raft(true) });
+  test.each([
+    ['all are slow', all(isSlow), 'MembersSlow'],
+    [
+      'the others have no leader',
+      members(member('a', voter(), isSlow), member('b', voter(), leaderless), member('c', voter(), leaderless)),
+      'WaitingForLeader',
+    ],
+  ])('a minute without an fsync means stalled disks where %s', (_, voters, before) => {
+    const slow = keepingAnswers(voters);
     const after = (ms: number) => {
       const timers = runningTimers(observed(slow)).map((timer) => timerRunningFor(timer, ms));
       return quorumRule.decide(observed(slow, ...timers))?.reason;
     };
-    expect([after(59_000), after(60_000)]).toEqual(['MembersSlow', 'QuorumLost']);
+    expect([after(59_000), after(60_000)]).toEqual([before, 'QuorumLost']);
   });
   test('members that have just passed their startup probe do', () => {
     expect(reasonAndText(all(failingReadinessSince(5)))).toContain('wait WaitingForQuorum');
