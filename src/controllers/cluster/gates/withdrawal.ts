@@ -81,14 +81,19 @@ export function withdrawBeforeStop(
 function waitForRegistration(o: Observed, remaining: readonly ObservedMember[]): RuleVerdict | undefined {
   const gated = remaining.find((m) => m.pod?.inQuorum === true && m.pod.closedForeignGate && !isOutdated(o, m));
   if (gated !== undefined) return waitForForeignGate(o, gated);
-  const isAboutToBeReady = (m: ObservedMember) =>
-    m.pod?.ready === false && !hasTimerLasted(o, unreadyTimer(m), readinessUpdateTimeoutMs);
-  const returning = remaining.filter((m) => isRegistering(o, m) || (propagationDelayMs(o) > 0 && isAboutToBeReady(m)));
+  const returning = remaining.filter(
+    (m) => isRegistering(o, m) || (propagationDelayMs(o) > 0 && isAboutToBeReady(o, m)),
+  );
   if (returning.length === 0) return undefined;
   return wait('WithdrawingMember', `No member stops before load balancers use ${formatMemberNames(returning)}.`, {
     next: `That takes ${String(propagationDelayMs(o) / 1000)} s, by \`service.propagationDelay\`.`,
   });
 }
+
+/** With an open gate, the limit is long: the timer has also counted the comparison before the gate opened. */
+const isAboutToBeReady = (o: Observed, m: ObservedMember): boolean =>
+  m.pod?.ready === false &&
+  !hasTimerLasted(o, unreadyTimer(m), m.pod.inQuorum ? podStartTimeoutMs : readinessUpdateTimeoutMs);
 
 function waitForForeignGate(o: Observed, m: ObservedMember): RuleVerdict {
   const message = `No member stops before ${m.name} is Ready: its readiness gate ${m.pod?.closedForeignGate ?? ''} is closed.`;

@@ -78,8 +78,8 @@ describe('the next restart', () => {
       expected: waits,
       mentions: ['30 s'],
     },
-    'also while the Pod is not Ready yet': {
-      given: observed(balanced, afterFirst(pod({ ready: false }))),
+    'also while the Pod is not Ready yet, after a long comparison': {
+      given: observed(balanced, afterFirst(pod({ ready: false })), timerRunningFor('unready a1', 60_000)),
       expected: waits,
     },
   });
