@@ -81,6 +81,7 @@ describe('the next restart', () => {
     'also while the Pod is not Ready yet, after a long comparison': {
       given: observed(balanced, afterFirst(pod({ ready: false })), timerRunningFor('unready a1', 60_000)),
       expected: waits,
+      mentions: ['load balancers use shop-aaaaa'],
     },
   });
 });
