@@ -36,7 +36,8 @@ const areAllVotersUp = (o: Observed): boolean =>
   healthyVoters(o).filter(({ pod }) => pod?.deleting === false).length === voters(o).length;
 
 /** Whether the spec allows a rollout to restart a member now. */
-const mayRestartNow = (o: Observed): boolean => !o.cluster.spec.rollout.paused && windowClosedNow(o) === undefined;
+export const mayRestartNow = (o: Observed): boolean =>
+  !o.cluster.spec.rollout.paused && windowClosedNow(o) === undefined;
 
 const isNextToStop = (o: Observed, m: ObservedMember): boolean =>
   voterCount(o) === wantedSize(o)

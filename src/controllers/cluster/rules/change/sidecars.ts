@@ -1,8 +1,10 @@
 // Reports sidecars that fail. Their Pods are not Ready, so clients lose these members although etcd works.
 import { formatMemberNames } from '../../assess/members.ts';
+import { isBehindSpec } from '../../assess/outdated.ts';
 import { failingSidecarOf } from '../../assess/sidecars.ts';
 import { kubectl } from '../../gates/commands.ts';
-import { stalled, type Rule } from '../../gates/rule.ts';
+import { stalled, wait, type Rule } from '../../gates/rule.ts';
+import { mayRestartNow } from '../../gates/withdrawal.ts';
 
 export const sidecarsRule: Rule = {
   name: 'sidecars',
@@ -13,13 +15,12 @@ export const sidecarsRule: Rule = {
     const [first] = failing;
     const sidecar = first && failingSidecarOf(o, first);
     if (first === undefined || sidecar === undefined) return undefined;
-    return stalled(
-      'SidecarFailing',
-      `Clients cannot use ${formatMemberNames(failing)}, because the sidecar ${sidecar.name} fails: ${sidecar.problem ?? ''}.`,
-      {
-        next: 'No other member restarts until the sidecar works, or the spec changes. No member is replaced for it.',
-        action: `Read ${kubectl(o, `logs ${first.name} -c ${sidecar.name}`)}, and correct \`spec.pod.sidecars\`.`,
-      },
-    );
+    const message = `Clients cannot use ${formatMemberNames(failing)}, because the sidecar ${sidecar.name} fails: ${sidecar.problem ?? ''}.`;
+    if (failing.every((m) => isBehindSpec(o, m)) && mayRestartNow(o))
+      return wait('RollingOut', message, { next: 'The spec has changed, and these members get it first.' });
+    return stalled('SidecarFailing', message, {
+      next: 'No other member restarts until the sidecar works, or the spec changes. No member is replaced for it.',
+      action: `Read ${kubectl(o, `describe pod ${first.name}`)}, and correct \`spec.pod.sidecars\`.`,
+    });
   },
 };

@@ -54,7 +54,11 @@ describe('the report', () =>
       expected: failing,
       names: ['shop-bbbbb'],
       mentions: ['sidecar logs', problem],
-      commands: ['kubectl -n prod logs shop-bbbbb -c logs'],
+      commands: ['kubectl -n prod describe pod shop-bbbbb'],
+    },
+    'after an edit, it is part of the rollout': {
+      given: observed(members(outdatedVoter('a'), outdatedVoter('b', crashing), outdatedVoter('c'))),
+      expected: waitVerdict('RollingOut'),
     },
     'a pull that times out is none at first': { given: withFirst(pulling(299)) },
     'but after five minutes': { given: withFirst(pulling(300)), expected: failing },
