@@ -3,6 +3,7 @@
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { parseTimeMs } from '../../values/time.ts';
+import { snapshotClaimNameOf } from '../shared/bases.ts';
 import type { ObservedClaim, ObservedSchedule } from './observed.ts';
 
 /** Where the next snapshot of a schedule goes. */
@@ -13,12 +14,9 @@ export const destinationOf = ({ schedule, cluster }: ObservedSchedule): Destinat
 export const nextClaimOf = (o: ObservedSchedule): ObservedClaim | undefined =>
   o.claims?.get(destinationOf(o)?.volumeClaim?.claimName ?? '');
 
-const claimNameOf = ({ status }: EtcdSnapshot): string | undefined =>
-  status?.location?.destination.volumeClaim?.claimName;
-
 /** The names of the PVCs that have snapshots of the schedule's cluster, or get the next one. */
 export function claimNamesOf(o: ObservedSchedule): readonly string[] {
-  const names = [destinationOf(o)?.volumeClaim?.claimName, ...[...o.snapshots, ...o.others].map(claimNameOf)];
+  const names = [destinationOf(o)?.volumeClaim?.claimName, ...[...o.snapshots, ...o.others].map(snapshotClaimNameOf)];
   return [...new Set(names)].filter((name) => name !== undefined);
 }
 
@@ -27,7 +25,7 @@ export function claimNamesOf(o: ObservedSchedule): readonly string[] {
  * has shown that it has the data. Operators before 0.3.0 recorded no UID.
  */
 export function hasLostClaim({ claims }: ObservedSchedule, snapshot: EtcdSnapshot): boolean {
-  const claim = claims?.get(claimNameOf(snapshot) ?? '');
+  const claim = claims?.get(snapshotClaimNameOf(snapshot) ?? '');
   if (claim === undefined || claim === 'Gone') return claim === 'Gone';
   const { claimUID, completionTime = '' } = snapshot.status ?? {};
   return claimUID === undefined ? claim.createdAt > parseTimeMs(completionTime) : claimUID !== claim.uid;

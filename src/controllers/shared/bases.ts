@@ -100,3 +100,7 @@ export function isReplayTooLong(cluster: EtcdCluster, { transactions, bytes, spa
   const replayMs = transactions / replayTransactionsPerMs + bytes / replayBytesPerMs + segments * encryptedSegmentMs;
   return replayMs > maxReplayMsPerGigabyte * Math.max(1, databaseGigabytes(cluster));
 }
+
+/** The PVC that has the snapshot. Undefined for object storage. */
+export const snapshotClaimNameOf = ({ status }: EtcdSnapshot): string | undefined =>
+  status?.location?.destination.volumeClaim?.claimName;

@@ -45,7 +45,7 @@ import {
 import { isLastResortCandidate } from '../observed/restore/snapshot-locations.ts';
 import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
 import { NodeCache } from './node-cache.ts';
-import { querySnapshots } from './restore/snapshot-lists.ts';
+import { querySnapshots, withoutGoneClaims } from './restore/snapshot-lists.ts';
 import { withUsableLocation } from './restore/snapshot-access.ts';
 import { awaitsRecoveryFromCopies } from '../../../crd/helpers/recovery.ts';
 
@@ -299,7 +299,8 @@ function findLastResort(
   return querySnapshots(kube, now, {
     scope: { namespace: metadata?.namespace ?? '' },
     about: [status.clusterID, backup],
-    answer: (snapshots) => lastResortSource(snapshots.filter(isCandidate), status, history),
+    answer: async (snapshots) =>
+      lastResortSource(await withoutGoneClaims(kube, snapshots.filter(isCandidate)), status, history),
   });
 }
 

@@ -106,9 +106,15 @@ export function dataLossAdvice(o: Observed, left: SurvivingData): string {
   return (
     oldPVCAdvice(o, left) ??
     migrationSourceAdvice(o) ??
-    `No data is left. ${privateKeyAdvice(o)}${snapshotRestoreAdvice(o, due)}`
+    `${describeNoData(o)} ${privateKeyAdvice(o)}${snapshotRestoreAdvice(o, due)}`
   );
 }
+
+/** etcd ends in the same way on an emptied volume, and on one that has lost only its WAL. */
+const describeNoData = ({ members }: Observed): string =>
+  members.some(({ pod, claim }) => claim !== undefined && pod?.container.end?.cause === 'EmptyDisk')
+    ? 'etcd finds no WAL. If `member/snap/db` is left, restore that file first: see docs/disk-faults.md.'
+    : 'No data is left.';
 
 /**
  * The status sentence on which Secret must have the private key to decrypt the backup of the advised restore. Empty if

@@ -4,9 +4,11 @@
 import { trimSnapshotForList } from '../../../../crd/helpers/brief-snapshot.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../../../crd/kinds.ts';
-import { orAbsentOrForbidden } from '../../../../kube/absent.ts';
+import { orAbsentOrForbidden, orAbsent } from '../../../../kube/absent.ts';
 import type { Kube, Scope } from '../../../../kube/kube.ts';
+import { claimKind } from '../../../../kube/objects.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
+import { snapshotClaimNameOf } from '../../../shared/bases.ts';
 import type { RestoreSource } from '../../observed/restore/restore.ts';
 
 /** The source of a restore as derived from a long list of EtcdSnapshots, and the period in which it can be reused. */
@@ -30,7 +32,7 @@ export interface SnapshotQuery {
   readonly scope: Scope;
   /** All else that the answer depends on. */
   readonly about: unknown;
-  readonly answer: (snapshots: readonly EtcdSnapshot[]) => RestoreSource;
+  readonly answer: (snapshots: readonly EtcdSnapshot[]) => RestoreSource | Promise<RestoreSource>;
 }
 
 /** Answers the query from a list or from the cache. Empty if the operator is not allowed to list EtcdSnapshots. */
@@ -46,8 +48,20 @@ export async function querySnapshots(
   if (kept !== undefined) return kept.answer;
   const found = await orAbsentOrForbidden(kube.list(etcdSnapshots, { ...scope, brief: trimSnapshotForList }));
   if (found === undefined) return {};
-  const fresh = answer(found.items);
+  const fresh = await answer(found.items);
   if (found.items.length > maxUncachedSnapshots)
     all.set(key, { answer: fresh, from: now, until: now + found.items.length * cacheMsPerSnapshot });
   return fresh;
+}
+
+/** Leaves out the snapshots whose PVC does not exist. One with another UID can be a copy, and a restore verifies it. */
+export async function withoutGoneClaims(
+  kube: Kube,
+  snapshots: readonly EtcdSnapshot[],
+): Promise<readonly EtcdSnapshot[]> {
+  const namespace = snapshots[0]?.metadata?.namespace ?? '';
+  const gone = new Set<string | undefined>();
+  for (const name of new Set(snapshots.flatMap((each) => snapshotClaimNameOf(each) ?? [])))
+    if ((await orAbsent(kube.get(claimKind, { namespace, name }))) === undefined) gone.add(name);
+  return snapshots.filter((each) => !gone.has(snapshotClaimNameOf(each)));
 }

@@ -23,6 +23,7 @@ import { kubectl } from '../../gates/commands.ts';
 import { explainCrashes, isCurable } from '../../gates/crashes.ts';
 import { describeDamage, remountAdvice } from '../../gates/disk-faults.ts';
 import { dnsAdvice, dnsCause } from '../../gates/dns.ts';
+import { podStartAdvice } from '../../gates/pod-start.ts';
 import {
   dataLossAdvice,
   describeLostData,
@@ -229,7 +230,8 @@ function waitForStartingMembers(o: Observed, count: QuorumCount): Held | undefin
   const action =
     blocked.length === 0
       ? crashAdvice(o, count)
-      : `Fix what keeps ${formatMemberNames(blocked)} from starting: \`status.members\` says what.`;
+      : (podStartAdvice(o, blocked) ??
+        `Fix what keeps ${formatMemberNames(blocked)} from starting: \`status.members\` says what.`);
   return wait('WaitingForQuorum', `The cluster accepts no writes while members start: ${formatMemberNames(members)}.`, {
     next: describeQuorumCondition(count),
     ...(action === undefined ? {} : { action }),

@@ -8,6 +8,7 @@ import {
   type RestorePodInput,
 } from '../../../../../src/controllers/cluster/desired/restore-pod.ts';
 import { observeRestore } from '../../../../../src/controllers/cluster/observe/by-name.ts';
+import { withoutGoneClaims } from '../../../../../src/controllers/cluster/observe/restore/snapshot-lists.ts';
 import {
   isFromEarlierClusterID,
   chooseLastResort,
@@ -17,6 +18,7 @@ import {
 import type { EtcdClusterStatus } from '../../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../../../src/crd/schema/etcdsnapshot.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
+import { claimKind } from '../../../../../src/kube/objects.ts';
 import { agentSource } from '../../../../support/builders/agents.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
 import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
@@ -194,4 +196,16 @@ test('the restore gets the revision of the replaced cluster, unless it has no de
   expect(tasks({ replacedRevision }).at(-1)).toMatchObject({ kind: 'Finish', replacedRevision });
   expect(tasks({ replacedRevision, version: '3.4.16' }).at(-1)).not.toHaveProperty('replacedRevision');
   expect(restorePodHash({ ...input, replacedRevision })).toBe(restorePodHash(input));
+});
+
+test('a snapshot whose PVC is gone is no last resort', async () => {
+  const { kube, others } = new TestEnv();
+  await others.create(claimKind, { metadata: { ...at, name: 'there' } });
+  const on = (claimName: string): EtcdSnapshot => ({
+    ...snapshot(claimName, {
+      location: { ...location, destination: { type: 'VolumeClaim', volumeClaim: { claimName } } },
+    }),
+    metadata: { ...at, name: claimName },
+  });
+  expect(await withoutGoneClaims(kube, [on('gone'), on('there')])).toEqual([on('there')]);
 });

@@ -162,6 +162,16 @@ describe('without a quorum', () => {
   test('members that have just passed their startup probe do', () => {
     expect(reasonAndText(all(failingReadinessSince(5)))).toContain('wait WaitingForQuorum');
   });
+  test('Pods without a node name the edited scheduling field', () => {
+    const edited = [
+      build.withStatus({ lastSettings: '{"version":"3.6.16"}' }),
+      build.withSpec({ pod: { nodeSelector: { no: 'where' } } }),
+    ];
+    expect(reasonAndText(all(withoutNode, unreachable()), ...edited)).toContain('`spec.pod.nodeSelector`');
+  });
+  test('a volume without a WAL can still have its database file', () => {
+    expect(reasonAndText(all(build.down('no WAL', 'EmptyDisk')))).toContain('member/snap/db');
+  });
   test('a Pod without a node does not hide a dead node', () => {
     const three = members(
       member('a', voter()),
