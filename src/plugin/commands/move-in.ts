@@ -39,7 +39,7 @@ import { createOperation } from './tasks.ts';
 
 /** `kubectl etcdc move-in`: prints the manifest of a standby for a live migration. */
 export const moveInCommand: Command = {
-  usage: 'STATEFULSET|DEPLOYMENT',
+  usage: 'WORKLOAD',
   does: 'Prints the manifest of a cluster that replicates this etcd. Changes nothing',
   argCount: [1, 1],
   options: {
