@@ -9,7 +9,7 @@ import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import { snapshotController } from '../../../src/controllers/snapshot/controller.ts';
 import type { EventContent } from '../../../src/kube/events.ts';
-import { crdKind, namespaceKind, podKind, type Pod } from '../../../src/kube/objects.ts';
+import { claimKind, crdKind, namespaceKind, podKind, type Pod } from '../../../src/kube/objects.ts';
 import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
 import { agentSource } from '../builders/agents.ts';
 import { FakeKube, type OtherClient } from '../fakes/kube.ts';
@@ -200,3 +200,7 @@ export class SnapshotControllerHarness {
     }
   }
 }
+
+/** Creates the PVC of `destination`. A snapshot whose PVC does not exist counts for nothing. */
+export const createDestinationClaim = ({ others }: { readonly others: OtherClient }) =>
+  others.create(claimKind, { metadata: { namespace: at.namespace, name: destination.volumeClaim.claimName } });

@@ -28,7 +28,7 @@ import { untilSettled } from '../../support/loop/loop-end.ts';
 import { at, TestEnv, interceptedKube, TestOperator } from '../../support/loop/loop.ts';
 import { restartSpec } from '../../support/loop/operations.ts';
 import { succeededStatus, ScheduleTestEnv } from '../../support/loop/schedules.ts';
-import { destination, SnapshotTestEnv, snapshotSpec } from '../../support/loop/snapshots.ts';
+import { destination, SnapshotTestEnv, snapshotSpec, createDestinationClaim } from '../../support/loop/snapshots.ts';
 import { settings } from '../controllers/cluster/desired/example.ts';
 
 type AnyGround = Pick<TestEnv, 'kube' | 'others' | 'now'>;
@@ -185,6 +185,10 @@ describe('a cluster with TLS', () => {
 describe('a schedule', () => {
   async function running() {
     const env = new ScheduleTestEnv();
+    // The PVC is older than its snapshots.
+    env.now -= 86_400_000;
+    await createDestinationClaim(env);
+    env.now += 86_400_000;
     await env.create({ schedule: '0 13 * * *', retention: { last: 2 * many } });
     await finishedSnapshots(env, { [labels.schedule]: 'nightly' });
     await start(env, startScheduleController);

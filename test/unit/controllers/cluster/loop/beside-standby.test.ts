@@ -80,5 +80,5 @@ test('the history begins after the takeover', async () => {
 });
 
 test('an EtcdUser waits', () => {
-  expect(clusterOutageOf(copy)).toMatchObject({ state: 'waiting', message: expect.stringContaining('takeover') });
+  expect(clusterOutageOf(copy)).toMatchObject({ state: 'deferred', message: expect.stringContaining('takeover') });
 });

@@ -19,7 +19,7 @@ import { reconcileUntil, untilSettled } from '../../../../support/loop/loop-end.
 import { at, TestOperator } from '../../../../support/loop/loop.ts';
 import { createOperation } from '../../../../support/loop/operations.ts';
 import { removeObjects } from '../../../../support/loop/quorum-lost.ts';
-import { destination } from '../../../../support/loop/snapshots.ts';
+import { destination, createDestinationClaim } from '../../../../support/loop/snapshots.ts';
 import { createStandby, deleteNamed, memberPods, namesIn, runReconciles } from '../../../../support/loop/standbys.ts';
 
 test('in the middle of a downgrade, a restored member starts with the version of its data', async () => {
@@ -84,6 +84,7 @@ test('a restore of the newest data does not claim all writes if most logs are da
 test('after an abandoned recovery, the status advises the snapshot, and no PVC of an earlier scale-down', async () => {
   const retention = { whenScaled: 'Retain', whenReplaced: 'Delete', whenDeleted: 'Retain' } as const;
   const c = await startDrivenCluster({ size: 5, storage: { retention } });
+  await createDestinationClaim(c.env);
   await editSpec(c.env, { size: 3 });
   await c.settle();
   const names = await c.names();

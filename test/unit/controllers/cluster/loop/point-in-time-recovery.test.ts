@@ -20,6 +20,7 @@ import {
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
 import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
+import { createDestinationClaim } from '../../../../support/loop/snapshots.ts';
 import { sampleOf } from '../../../../support/sampling.ts';
 
 const time = '2025-12-31T10:14:59Z';
@@ -182,6 +183,7 @@ test('after the loss of all members, the history is read when it has their last 
 test('the policy Snapshot takes the newest moment, or less with a warning', async () => {
   const { env, clusterID, old } = await running(1);
   const backup = { destination: foundSnapshot.location.destination, history: {} };
+  await createDestinationClaim(env);
   await editSpec(env, { backup, recovery: { quorumLoss: { policy: 'Snapshot', after: '1m' } } });
   loseAll(env, old);
   const operator = new TestOperator(env);
@@ -199,6 +201,7 @@ test('the policy Snapshot takes the newest moment, or less with a warning', asyn
 test('after a takeover, the policy Snapshot restores nothing, and a person can', async () => {
   const { env, clusterID, old } = await running(1);
   const backup = { destination: foundSnapshot.location.destination, history: {} };
+  await createDestinationClaim(env);
   await editSpec(env, { backup, recovery: { quorumLoss: { policy: 'Snapshot', after: '1m' } } });
   const metadata = { annotations: { [annotations.replacedBy]: `${clusterID}/beef/next` } };
   await env.others.patch(etcdClusters, at, { metadata });
