@@ -253,7 +253,9 @@ function spawnEtcdProcess(
     // A test may expect an exit, but neither of these; what fails next would not say why. Except that etcd panics when
     // it is asked for its status between its removal and its end, when 3.6 finds a request of the v2 API in its log,
     // and on a database that a test has damaged.
-    const isExpected = /failed to (find local ID|open database|recover v3 backend)|detected disallowed v2 WAL/.test(output);
+    const isExpected = /failed to (find local ID|open database|recover v3 backend)|detected disallowed v2 WAL/.test(
+      output,
+    );
     const panicked = output.includes('"level":"panic"') && !isExpected;
     if (signal !== null || panicked) process.stderr.write(`etcd ended, ${launched.exitMessage}\n`);
   });
