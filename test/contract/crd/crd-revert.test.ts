@@ -29,6 +29,7 @@ afterAll(() => env.stop());
 const map = { a: 'b' };
 const metadata = { labels: map, annotations: map };
 const resources = { requests: { cpu: '1' }, limits: { cpu: '2' } };
+const volumeMounts = [{ name: 'a', mountPath: '/a' }];
 const variables = [{ name: 'A', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }];
 
 const cluster = {
@@ -49,11 +50,12 @@ const cluster = {
       { name: 'c', emptyDir: { medium: 'Memory' } },
     ],
     volumeMounts: [],
+    sidecars: [{ name: 'a', image: 'a', env: variables, resources }],
   },
   placement: { rebalance: 'Automatic' },
   etcd: { extraArgs: { 'max-txn-ops': '256' } },
   recovery: { quorumLoss: {} },
-  tls: {},
+  tls: { peer: { mode: 'Require', issuer: { type: 'Secret', secretName: 'a' } } },
   auth: {
     roles: [{ name: 'a', permissions: [{ access: 'Read', prefix: '/' }] }],
     users: [{ name: 'a', certificate: true }],
@@ -78,7 +80,11 @@ const kinds: readonly (readonly [string, Record<string, unknown>, readonly objec
       cluster,
       {
         backup: cluster.backup,
-        pod: { volumes: [{ name: 'a', emptyDir: {} }], volumeMounts: [{ name: 'a', mountPath: '/a' }] },
+        pod: {
+          volumes: [{ name: 'a', emptyDir: {} }],
+          volumeMounts,
+          sidecars: [{ name: 'a', image: 'a', volumeMounts }],
+        },
       },
     ],
   ],
