@@ -200,6 +200,8 @@ async function expectRotated(run: ScenarioRun, writer: Writer): Promise<void> {
     status?.result === 'Succeeded' ? { is: true } : { seen: status?.message ?? 'no status yet' };
   await untilWatched('the old CAs to be forgotten', watch, isDone, 2_300);
   await trustEach(run, 1);
+  // The last Pod can still be starting.
+  await waitUntilSettled(run, 'etcd');
   await expectServedThroughout(writer, 3);
 }
 
