@@ -55,3 +55,18 @@ export const proxyPropagationMs = 2_000;
  * checks, 10 s apart, to drop or add a target, and up to 10 s pass before the first. Those of ingress-gce are quicker.
  */
 export const loadBalancerPropagationMs = 30_000;
+
+/** The time within which kubelets and applications are assumed to read a changed Secret: over six kubelet syncs. */
+export const secretPropagationMs = 600_000;
+
+/**
+ * How long a node may refuse the Pod that checks new etcd images, before the rollout stalls or goes on with unverified
+ * images. That Pod is bound to its node, so no autoscaler helps. A slow pull has `podStartTimeoutMs`.
+ */
+export const imagePodTimeoutMs = 30_000;
+
+/** How long after its grace period a snapshot agent counts as being on a dead node. A kubelet has killed it by then. */
+export const snapshotAgentTerminationMs = 60_000;
+
+/** The same for the agent of a key restore. */
+export const keysAgentTerminationMs = 30_000;

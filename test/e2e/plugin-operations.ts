@@ -2,10 +2,10 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { secretPropagationMs } from '../../src/controllers/certificates/propagation.ts';
 import { etcdUsers } from '../../src/crd/kinds.ts';
 import { annotations } from '../../src/crd/labels.ts';
 import { splitPEMCertificates } from '../../src/pki/certificate.ts';
+import { secretPropagationMs } from '../../src/values/platform-times.ts';
 import { applyCluster, getCluster, untilCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';

@@ -4,9 +4,9 @@
 import { isCARotationHeld } from '../../crd/labels.ts';
 import { parseCertificateBundle } from '../../pki/certificate.ts';
 import { renewalOverdueAt } from '../../pki/renewal.ts';
+import { secretPropagationMs } from '../../values/platform-times.ts';
 import { certificateDurationMs, createdAt, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
 import type { ObservedCertificates } from './observed.ts';
-import { secretPropagationMs } from './propagation.ts';
 import { sidesInUse } from './wanted.ts';
 
 /**

@@ -8,10 +8,10 @@
 import type { PeerTrust } from '../../crd/helpers/peer-trust.ts';
 import { parseCertificateBundle, splitPEMCertificates } from '../../pki/certificate.ts';
 import { revokedSerialNumbers } from '../../pki/revocation.ts';
+import { secretPropagationMs } from '../../values/platform-times.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { isNoBetter } from './assess.ts';
 import type { ObservedCertificates, PublishedTrust } from './observed.ts';
-import { secretPropagationMs } from './propagation.ts';
 import { joinPemBundles } from './stored.ts';
 import { externalPeerLeaf, issuedSecretName, sidesInUse, type DesiredLeafSecret } from './wanted.ts';
 

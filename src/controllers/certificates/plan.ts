@@ -12,6 +12,7 @@ import { hasCustomAddresses } from '../../crd/helpers/advertised.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
+import { secretPropagationMs } from '../../values/platform-times.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { createdAt, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
 import {
@@ -34,7 +35,7 @@ import {
   publishedPeerTrust,
   withExclusiveName,
 } from './peer-plan.ts';
-import { haveClientsReloaded, nextPropagationEnd, secretPropagationMs } from './propagation.ts';
+import { haveClientsReloaded, nextPropagationEnd } from './propagation.ts';
 import { joinPemBundles } from './stored.ts';
 import { sortTrialsLast, withTrial, type CertificateTrialStep } from './trial.ts';
 import {

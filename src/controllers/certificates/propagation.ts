@@ -8,11 +8,9 @@ import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { hash } from '../../values/hash.ts';
 import { joinKey } from '../../values/object-key.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
+import { secretPropagationMs } from '../../values/platform-times.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import type { ObservedCertificates, UserSecretState } from './observed.ts';
-
-/** The time within which kubelets and applications are assumed to read a changed Secret. */
-export const secretPropagationMs = 600_000;
 
 /**
  * The longest wait for the Secrets of EtcdUsers. A tenant can keep the operator from its Secret, and that must not keep

@@ -7,6 +7,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
+import { keysAgentTerminationMs } from '../../values/platform-times.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { outOfMemoryBackOffMs, outOfMemoryOf } from '../agent-pod/memory.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
@@ -179,15 +180,13 @@ function wantedPods(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask):
   return program && keysPods({ operation, cluster, program, task, earlier });
 }
 
-/** A Pod that still exists this long after the end of its grace period is on a dead node. */
-const deadNodeMs = 30_000;
-
 /**
  * Waits for the writing agents of a deleted operation with the same name. Their late writes would count as those of
  * clients, and these keys would keep the values that the deleted operation asked for.
  */
 function waitForFormerAgents({ now, operation, formerAgents = [] }: ObservedOperation): OperationProgress | undefined {
-  const isGivenUp = ({ metadata }: Pod): boolean => now - parseTimeMs(metadata?.deletionTimestamp ?? '') >= deadNodeMs;
+  const isGivenUp = ({ metadata }: Pod): boolean =>
+    now - parseTimeMs(metadata?.deletionTimestamp ?? '') >= keysAgentTerminationMs;
   const ends = formerAgents.filter((pod) => isWritingAgent(pod) && !hasAgentEnded(pod, steps) && !isGivenUp(pod));
   if (operation.spec.type !== 'RestoreKeys' || ends.length === 0) return undefined;
   const message = 'This operation has not begun yet: the agent of a deleted one with the same name has to end first.';

@@ -4,7 +4,7 @@
 import { labels } from '../../../crd/labels.ts';
 import { compareVersionStrings } from '../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../etcd/versions.ts';
-import { podStartTimeoutMs } from '../../../values/platform-times.ts';
+import { podStartTimeoutMs, imagePodTimeoutMs } from '../../../values/platform-times.ts';
 import { formatShortList } from '../../../values/sentence.ts';
 import { healthyVoters, isVoter, formatMemberNames, voterCount } from '../assess/members.ts';
 import { activeUpgradePath } from '../assess/upgrade-path.ts';
@@ -175,9 +175,3 @@ const imagePodNoRoomMessage = ({ now }: Observed, { imagePod }: ObservedMember):
 /** Whether one of the etcd versions that the member is about to run is older than its present one. */
 const isAboutToDowngrade = (o: Observed, m: ObservedMember): boolean =>
   upcomingVersions(o, m).some((version) => compareVersionStrings(version, m.latch.version ?? version) < 0);
-
-/**
- * How long a node may fail to run the Pod that checks new etcd images, before the rollout stalls or goes on with
- * unverified images.
- */
-export const imagePodTimeoutMs = 30_000;

@@ -4,6 +4,7 @@ import { agentSettingsRefOf } from '../../../crd/helpers/agent-settings.ts';
 import { refusedUserAdvice, stripUnusableSCCs } from '../../../crd/helpers/pod-security.ts';
 import { isReason, natureOf, type Reason } from '../../../crd/reasons.ts';
 import { exponentialDelayMs } from '../../../values/backoff.ts';
+import { snapshotAgentTerminationMs } from '../../../values/platform-times.ts';
 import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { outOfMemoryBackOffMs } from '../../agent-pod/memory.ts';
 import { shouldReplaceWaitingPod, isStartOverdue, describeWaitProblem } from '../../agent-pod/state.ts';
@@ -141,9 +142,7 @@ export const waitingRequeueMs = 5_000;
  * does not answer.
  */
 const isOnLostNode = ({ now }: ObservedSnapshot, { endsAt }: ObservedAgent): boolean =>
-  endsAt !== undefined && now >= endsAt + lostAfterMs;
-/** How long after its grace period an agent's Pod counts as being on a lost node. */
-const lostAfterMs = 60_000;
+  endsAt !== undefined && now >= endsAt + snapshotAgentTerminationMs;
 
 /** Why the attempt has failed. Undefined: it has not. */
 function failureOf(

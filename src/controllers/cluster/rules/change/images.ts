@@ -1,17 +1,12 @@
 // Creates the Pods that pull and check new images, and deletes them when they are no longer needed. The rule `rollout`
 // waits for their results.
+import { imagePodTimeoutMs } from '../../../../values/platform-times.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { isOnDeadNode } from '../../assess/members.ts';
 import { desiredImagePod } from '../../desired/image-pod.ts';
 import { imagePodName } from '../../desired/names.ts';
-import {
-  areImagesVerified,
-  isImagePodCurrent,
-  imagePodTimeoutMs,
-  upcomingVersions,
-  imageCheckBlocker,
-} from '../../gates/images.ts';
+import { areImagesVerified, isImagePodCurrent, upcomingVersions, imageCheckBlocker } from '../../gates/images.ts';
 import { actIfAny, withLowPriority, type Rule } from '../../gates/rule.ts';
 import type { ImagePodFacts } from '../../observed/image-pod.ts';
 import type { ObservedMember } from '../../observed/member.ts';
