@@ -236,6 +236,12 @@ test/unit/controllers/cluster/loop/restore-in-place.test.ts:
   - an etcd cluster whose data was replaced never comes back
   - the restored PVC belongs to no member while old members serve
   - a restore in place waits for a valid spec
+  - no new member of a restore in place has a ticket while an old member has a Pod
+test/unit/controllers/cluster/loop/prepared-members.test.ts:
+  - a Pod that shares its PVC with a restore Pod gets only the node of that Pod
+  - a restore in place stops no old member while the Pod of the restored one starts, or cannot start
+  - prepared members keep no room or quota from a restore or from an old member
+  - a member that has started is never deleted as a prepared one
 test/unit/controllers/cluster/loop/restore-waits.test.ts:
   - a cluster does not start with an older snapshot while a newer one is being found
   - a cluster does not start with an older snapshot while newer ones are still coming back

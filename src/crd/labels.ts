@@ -16,6 +16,8 @@ export const labels = {
   imagesFor: `${group}/images-for`,
   /** On the Pod that restores a snapshot: the member that gets the data. */
   restores: `${group}/restores`,
+  /** On the Pods and PVCs of members that wait for a restore to finish: the token of their etcd cluster. */
+  preparedFor: `${group}/prepared-for`,
   /** On the Pods that write and delete a snapshot. */
   snapshot: `${group}/snapshot`,
   snapshotUID: `${group}/snapshot-uid`,
@@ -61,6 +63,8 @@ export const annotations = {
   data: `${group}/data`,
   damage: `${group}/damage`,
   failedMount: `${group}/failed-mount`,
+  /** On the Pod of a member that was created beside its restore Pod: the node that it had to get. */
+  pinnedTo: `${group}/pinned-to`,
   /** On a Pod: the containers from `pod.sidecars`, with commas. Webhooks can add others. */
   sidecars: `${group}/sidecars`,
   /** On the PVC and on the Pod: how the member uses TLS with its peers, and with clients. Absent: not at all. */

@@ -1,6 +1,6 @@
 // Policies, quotas and webhooks of others, as real objects: members are created and upgraded under each of them.
 import { applyCluster, conditionOf, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
-import { nodeKind, podKind } from '../support/e2e/kinds.ts';
+import { nodeKind, podKind, quotaKind } from '../support/e2e/kinds.ts';
 import { memberPods } from '../support/e2e/members.ts';
 import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds, type AnyKind } from '../support/e2e/policies.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
@@ -9,7 +9,6 @@ import { waitForVersion, changeVersion, v36, v37 } from '../support/e2e/version-
 
 const core = (kind: string, plural: string): AnyKind => ({ apiVersion: 'v1', kind, plural, namespaced: true });
 const limitRanges = core('LimitRange', 'limitranges');
-const quotas = core('ResourceQuota', 'resourcequotas');
 
 /** A minimum for each container, and a policy that wants a label and probes. */
 const strict: Scenario = {
@@ -52,7 +51,7 @@ const quota: Scenario = {
     const { namespace, api } = run;
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, version: v36 });
     const hard = { pods: String((await api.list(podKind, { namespace })).length) };
-    await api.create(quotas, { metadata: { name: 'quota', namespace }, spec: { hard } });
+    await api.create(quotaKind, { metadata: { name: 'quota', namespace }, spec: { hard } });
     const told = untilCluster(run, 'etcd', 'to say that a member is the canary', ({ status }) =>
       status?.plan?.next?.includes('exceeded quota') === true && status.plan.next.includes('canary')
         ? { is: true }
@@ -71,13 +70,13 @@ const halfWay: Scenario = {
   run: async (run) => {
     const { namespace, api } = run;
     const claims = (count: number) => ({ spec: { hard: { persistentvolumeclaims: String(count) } } });
-    await api.create(quotas, { metadata: { name: 'quota', namespace }, ...claims(2) });
+    await api.create(quotaKind, { metadata: { name: 'quota', namespace }, ...claims(2) });
     await applyCluster(run, 'etcd', { size: 3 });
     await untilCluster(run, 'etcd', 'to need a person', ({ status }) => {
       const text = `${status?.phase} ${conditionOf({ status }, 'Stalled')?.status} ${status?.plan?.message}`;
       return /^ActionNeeded True .*exceeded quota/.test(text) ? { is: true } : { seen: text };
     });
-    await api.apply(quotas, { metadata: { name: 'quota', namespace }, ...claims(3) });
+    await api.apply(quotaKind, { metadata: { name: 'quota', namespace }, ...claims(3) });
     await waitUntilSettled(run, 'etcd');
   },
 };

@@ -96,6 +96,7 @@ import { slowRollout, wrongSpecStops } from './slow-starts.ts';
 import { snapshot, snapshotInS3 } from './snapshot.ts';
 import { standby } from './standby.ts';
 import { peerIssuer, peerSecret } from './peer-issuer.ts';
+import { preparedRestores } from './restore-prepared.ts';
 import { sidecars } from './sidecars.ts';
 import { tlsRenewed } from './tls-renewed.ts';
 import { snapshotsAfterRotation } from './snapshot-rotation.ts';
@@ -183,6 +184,7 @@ export const scenarios: readonly Scenario[] = [
   quickstart,
   ...correctedSpecs,
   ...policies,
+  ...preparedRestores,
   agentsUnderPolicies,
   platform,
   volumesGrow,

@@ -7,12 +7,14 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { wait, type Act, type Held, type UnmetNeeds, type Need, type Rule } from './gates/rule.ts';
 import type { Observed } from './observed/observed.ts';
 import { grantsRule } from './rules/background/grants.ts';
+import { prepareMembersRule } from './rules/background/prepare-members.ts';
 import { startsRule } from './rules/background/starts.ts';
 import { tenantNamespacesRule } from './rules/background/tenant-namespaces.ts';
 import { stages } from './stages.ts';
 import { incidentsRule } from './rules/background/incidents.ts';
 import { degradedVoters } from './assess/degraded/incidents.ts';
 import { formatMemberNames } from './assess/members.ts';
+import { preparationOf } from './assess/prepared.ts';
 
 /** A rule with its own preconditions, and those of its stage. */
 export interface StagedRule extends Rule {
@@ -75,6 +77,11 @@ interface BackgroundRule extends StagedRule {
  * through an unmet need.
  */
 export const backgroundRules: readonly BackgroundRule[] = [
+  {
+    ...prepareMembersRule,
+    needs: ['own leader', 'names', 'valid spec'],
+    concerns: (o) => preparationOf(o) !== undefined,
+  },
   { ...tenantNamespacesRule, needs: [], concerns: (o) => o.networkPolicy !== undefined },
   {
     ...grantsRule,

@@ -42,6 +42,7 @@ import { metadataRule } from './rules/objects/metadata.ts';
 import { nameConflictRule } from './rules/objects/name-conflict.ts';
 import { networkPolicyRule } from './rules/objects/network-policy.ts';
 import { pauseRule } from './rules/objects/pause.ts';
+import { preparedMembersRule } from './rules/objects/prepared-members.ts';
 import { replacedRule } from './rules/objects/replaced.ts';
 import { restoreInPlaceRule } from './rules/objects/restore-in-place.ts';
 import { retainedRule } from './rules/objects/retained.ts';
@@ -137,6 +138,7 @@ export const stages: readonly Stage[] = [
       { rule: takeoverRule, needs: [] },
       { rule: finalizerRule, needs: [] },
       { rule: nameConflictRule, needs: [] },
+      { rule: preparedMembersRule, needs: [] },
       { rule: restoreInPlaceRule, needs: ['own leader'] },
       { rule: retainedRule, needs: [] },
       { rule: invalidSpecRule, needs: [] },

@@ -1,5 +1,5 @@
 // The kinds that scenarios touch, as the API server addresses them.
-import type { V1Deployment, V1Namespace, V1PersistentVolume } from '@kubernetes/client-node';
+import type { V1Deployment, V1Namespace, V1PersistentVolume, V1ResourceQuota } from '@kubernetes/client-node';
 import type { Kind, Raw } from '../../../src/kube/objects.ts';
 
 export {
@@ -50,5 +50,12 @@ export const deployments: Kind<Deployment> = {
   apiVersion: 'apps/v1',
   kind: 'Deployment',
   plural: 'deployments',
+  namespaced: true,
+};
+
+export const quotaKind: Kind<Raw<V1ResourceQuota>> = {
+  apiVersion: 'v1',
+  kind: 'ResourceQuota',
+  plural: 'resourcequotas',
   namespaced: true,
 };

@@ -209,6 +209,8 @@ export class FakeKubelet {
     const hindrance = this.#broken.get(name);
     if (hindrance !== undefined && 'unschedulable' in hindrance)
       return this.#markUnschedulable(pod, hindrance.unschedulable);
+    const pinned = pod.metadata?.annotations?.[annotations.pinnedTo];
+    if (pinned !== undefined) this.#places.set(name, pinned);
     const nodeName = this.#placeOf(name, pod.spec?.nodeSelector?.['zone']);
     if (nodeName === '')
       return this.#markUnschedulable(pod, '0/3 nodes are available: 3 node(s) had volume node affinity conflict.');
@@ -238,7 +240,8 @@ export class FakeKubelet {
   }
 
   async #markUnschedulable(pod: Pod, message: string): Promise<void> {
-    const scheduled = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message };
+    const lastTransitionTime = pod.metadata?.creationTimestamp;
+    const scheduled = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message, lastTransitionTime };
     const others = (pod.status?.conditions ?? []).filter(({ type }) => type !== scheduled.type);
     await this.#kube.patch(
       podKind,

@@ -11,6 +11,7 @@ import {
   downTimer,
   hasTimerOfKind,
   leadsTimer,
+  podlessTimer,
   quietTimer,
   refusingTimer,
   silentTimer,
@@ -27,6 +28,7 @@ import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
 import { isStartAwaited, uncomparedVoters } from './starts.ts';
 import { incidentTimers } from './degraded/incidents.ts';
+import { successorWithoutPod } from './prepared.ts';
 
 /**
  * The timers that run in this observation, each for a state such as a voter being down.
@@ -34,6 +36,11 @@ import { incidentTimers } from './degraded/incidents.ts';
  * members are.
  */
 export function runningTimers(o: Observed): readonly Timer[] {
+  const successor = successorWithoutPod(o);
+  return [...memberTimers(o), ...(successor === undefined ? [] : [podlessTimer(successor)])];
+}
+
+function memberTimers(o: Observed): readonly Timer[] {
   if (!o.membership.known)
     return [
       ...o.members.flatMap(volumeTimers),

@@ -50,6 +50,7 @@ export const quietTimer = (m: ObservedMember, raftIndex: number): Timer =>
   `quiet ${listedMemberID(m)} ${String(raftIndex)}`;
 /** The key of the timer that runs while a member that etcd does not know yet is on a node that is down. */
 export const strandedTimer = (m: ObservedMember): Timer => `stranded ${m.name}`;
+export const podlessTimer = (m: ObservedMember): Timer => `podless ${m.name}`;
 /** The key of the timer that runs while a voter is not back after a restart for a new spec. */
 export const unstartedTimer = (m: ObservedMember): Timer => `unstarted ${m.name}`;
 /** The key of the timer that runs while a learner that somebody else added has never started. */

@@ -5,7 +5,7 @@
 // Policies that accept the Pod of a member must accept the image Pod too. So both have the same labels, container name,
 // probes and security.
 // Why a Pod of its own: docs/decisions/0008-changes-of-version.md
-import type { V1Affinity, V1Container } from '@kubernetes/client-node';
+import type { V1Container } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
@@ -16,6 +16,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { buildAgentPod } from '../../agent-pod/pod.ts';
 import { etcdContainerName, desiredContainer, etcdCommand, imagesAnnotation } from './container.ts';
 import { imagePodName, type ClusterName } from './names.ts';
+import { affinityToNode } from './placement.ts';
 import { agentSpecOf, commonPodFields, podHashesOf } from './pod.ts';
 
 /** What an image Pod is built from: the Pod that pulls and checks the next etcd images on the node of a member. */
@@ -65,15 +66,6 @@ export function desiredImagePod(input: ImagePodInput): Pod {
     },
   });
 }
-
-/** An affinity that pins the Pod to this node. Some platforms refuse a Pod with `nodeName`. */
-const affinityToNode = (node: string): Raw<V1Affinity> => ({
-  nodeAffinity: {
-    requiredDuringSchedulingIgnoredDuringExecution: {
-      nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] }],
-    },
-  },
-});
 
 /**
  * The same Pod, tolerating all NoSchedule taints. A member keeps running on a node that gets a cordon or a taint. Some

@@ -55,6 +55,11 @@ export const clusterLabels = (cluster: ClusterName): Record<string, string> => (
   [labels.clusterUID]: cluster.uid,
 });
 
+export function withoutClusterUID(all: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const { [labels.clusterUID]: _, ...others } = all;
+  return others;
+}
+
 /** The labels of a member's Kubernetes objects: those of its cluster, and its name. */
 export const memberLabels = (cluster: ClusterName, member: string): Record<string, string> => ({
   ...clusterLabels(cluster),

@@ -14,7 +14,6 @@ import type { FailureDomain } from '../../../crd/schema/placement.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { restoreAppName, type ClusterName } from './names.ts';
-import { memberSelector } from './services.ts';
 
 type SpreadConstraint = Raw<V1TopologySpreadConstraint>;
 type Selector = Raw<V1LabelSelector>;
@@ -33,6 +32,8 @@ export interface Placement {
   readonly avoided?: Selector;
   /** A constraint of the operator, besides those of the spec. */
   readonly required?: SpreadConstraint;
+  /** The only node that the Pod can get. */
+  readonly node?: string;
 }
 
 /**
@@ -40,11 +41,10 @@ export interface Placement {
  * applies it the other way round: a term for all members would keep the successor of this one off its node.
  */
 export function memberPlacement(
-  cluster: ClusterName,
+  matchLabels: Record<string, string>,
   staying: readonly string[],
   leaving: readonly string[],
 ): Placement {
-  const matchLabels = memberSelector(cluster);
   const select = (operator: string, names: readonly string[]): Selector | undefined =>
     names.length === 0 ? undefined : { matchLabels, matchExpressions: requirement(labels.member, operator, names) };
   return withoutUndefined<Placement>({
@@ -86,8 +86,10 @@ export const membersPerDomainLimit = (domain: FailureDomain, max: number, size: 
 
 /** The Pod with this placement. The constraints of the spec replace the default, the anti-affinity included. */
 export function withPlacement(pod: Pod, settings: EtcdClusterSpec['pod'], placement: Placement): Pod {
-  const { affinity, topologySpreadConstraints: given } = settings ?? {};
-  const { counted, avoided, required } = placement;
+  const { affinity: ofUser, topologySpreadConstraints: given } = settings ?? {};
+  const { counted, avoided, required, node } = placement;
+  // The node is that of a Pod with the user's node affinity.
+  const affinity = node === undefined ? ofUser : { ...ofUser, ...affinityToNode(node) };
   const constraints = withRequired(given ?? [preferredSpread(topologyKeys.node)], required);
   const spec = withoutUndefined<NonNullable<Pod['spec']>>({
     containers: [],
@@ -97,6 +99,15 @@ export function withPlacement(pod: Pod, settings: EtcdClusterSpec['pod'], placem
   });
   return { ...pod, spec };
 }
+
+/** An affinity that pins the Pod to this node. Some platforms refuse a Pod with `nodeName`. */
+export const affinityToNode = (node: string): Raw<V1Affinity> => ({
+  nodeAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: {
+      nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] }],
+    },
+  },
+});
 
 /** Adds a selector where the user gave none: such a constraint would have no effect. */
 export const withSelector = (constraints: readonly SpreadConstraint[], labelSelector: Selector): SpreadConstraint[] =>
@@ -133,4 +144,24 @@ function withAntiAffinity(affinity: Raw<V1Affinity> | undefined, labelSelector: 
     ...affinity,
     podAntiAffinity: { ...affinity?.podAntiAffinity, preferredDuringSchedulingIgnoredDuringExecution: preferred },
   };
+}
+
+/**
+ * The Pod whose required anti-affinity ignores these members. For the restore Pod of a restore in place: the old members
+ * are gone when its member needs the node.
+ */
+export function ignoringMembers(pod: Pod, names: readonly string[]): Pod {
+  const { spec = { containers: [] } } = pod;
+  const { podAntiAffinity } = { ...spec.affinity };
+  const terms = podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  if (!Array.isArray(terms)) return pod;
+  const required = terms.map((term) => {
+    const { labelSelector } = { ...term };
+    const given = labelSelector && (labelSelector.matchExpressions ?? []);
+    if (!Array.isArray(given)) return term;
+    const matchExpressions = [...given, ...requirement(labels.member, 'NotIn', names)];
+    return { ...term, labelSelector: { ...labelSelector, matchExpressions } };
+  });
+  const narrowed = { ...podAntiAffinity, requiredDuringSchedulingIgnoredDuringExecution: required };
+  return { ...pod, spec: { ...spec, affinity: { ...spec.affinity, podAntiAffinity: narrowed } } };
 }

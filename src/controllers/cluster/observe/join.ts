@@ -105,6 +105,17 @@ function joinMember(cluster: ClusterName, parts: MemberObjects, reads: KubeReads
   });
 }
 
+/** Merges the objects of a member that etcd cannot know. */
+export const joinUnlistedMember = (
+  cluster: ClusterName,
+  parts: Omit<MemberObjects, 'imagePod' | 'ticket'>,
+  reads: KubeReads,
+): ObservedMember => {
+  const noEtcd: EtcdReads = { answers: {}, membership: { known: false, why: 'it has not started' } };
+  const withoutRestorePods = { ...reads, restorePods: [] };
+  return joinMember(cluster, { ...parts, imagePod: undefined, ticket: undefined }, withoutRestorePods, noEtcd);
+};
+
 /** Adds the quota from the arguments of the Pod if the answer has none. etcd reports it only from 3.6.6 on. */
 function withQuota(answer: MemberAnswer | undefined, pod: Pod | undefined): MemberAnswer | undefined {
   if (answer?.reachable !== true || answer.quota !== undefined) return answer;

@@ -71,6 +71,7 @@ import { observeRestartSlot } from './restart-slot.ts';
 import { needsRaftMetrics } from '../assess/degraded/samples.ts';
 import { withCarriedOverFacts, withFailedRestore } from './carried-over.ts';
 import { observeLookups } from './lookups.ts';
+import { splitPrepared } from './restore/prepared.ts';
 
 /** The result of observing a cluster, with the raw reads that it was made from. */
 export interface Observation {
@@ -256,10 +257,11 @@ async function withComparisons(
  */
 function buildObserved(
   cluster: ClusterName,
-  reads: KubeReads,
+  all: KubeReads,
   etcd: EtcdReads,
   { earlier, refused, last }: ObservationContext,
 ): Omit<Observed, 'now' | 'settings' | 'freshNames' | 'freshToken'> {
+  const { prepared, others: reads } = splitPrepared(cluster, all);
   const members = joinMembers(cluster, reads, etcd).map((m) => withCarriedOverFacts(m, last));
   const successor = joinSuccessor(cluster, reads);
   return {
@@ -280,6 +282,7 @@ function buildObserved(
     ...withoutUndefined({
       restoreAsked: requestedRestore(reads.tasks, reads.cluster),
       successor: successor && withFailedRestore(successor, last),
+      prepared: prepared.length === 0 ? undefined : prepared,
     }),
     ...(reads.budget === undefined ? {} : { budget: reads.budget }),
     ...(earlier === undefined ? {} : { earlier }),

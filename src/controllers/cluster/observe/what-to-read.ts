@@ -1,4 +1,5 @@
 // Which objects and answers an observation needs in addition to those that it always reads. Pure.
+import { labels } from '../../../crd/labels.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { allowedHostFromArgs, type MemberTarget } from '../../../etcd/endpoint.ts';
 import { quorumSize } from '../../../etcd/quorum.ts';
@@ -152,7 +153,8 @@ const terminationSlackMs = 3_000;
  * `isScheduled`: a watch has seen a schedule of the cluster.
  */
 export function relatedToRead(cluster: ClusterName, reads: LabelledObjects, isScheduled = false): RelatedToRead {
-  const pods = reads.pods.filter(hasClusterUID(cluster));
+  const isPrepared = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.preparedFor] !== undefined;
+  const pods = reads.pods.filter((pod) => hasClusterUID(cluster)(pod) || isPrepared(pod));
   const running = new Set(pods.filter((pod) => podFacts(pod).container.state === 'running').map(memberNameOfObject));
   const isInDoubt = (claim: Claim): boolean =>
     latchOf(claim).volumeUID === undefined || !running.has(memberNameOfObject(claim));

@@ -46,6 +46,14 @@ export interface ObservedMember {
   readonly answer: MemberAnswer;
 }
 
+/** What was created for a member while its cluster's data is being restored. Of the first member, that is the Pod. */
+export interface PreparedMember extends ObservedMember {
+  /** That of the bootstrap record which it was created for. */
+  readonly token: string;
+  /** The Pod can get only one node. */
+  readonly isPinned: boolean;
+}
+
 // The Service of a member, which keeps the address that its peers use.
 
 /** The state of a member's Service, which keeps the address that its peers use. */

@@ -17,7 +17,7 @@ import type { StorageClassFacts } from './claim.ts';
 import type { ObservedFence } from './standby/fence.ts';
 import type { OperatorSecretFacts } from './auth/login.ts';
 import type { GrantFacts, RefusedStep } from './auth/grants.ts';
-import type { ObservedMember } from './member.ts';
+import type { ObservedMember, PreparedMember } from './member.ts';
 import type { NetworkPolicyFacts } from './network-policy.ts';
 import type { NodeFacts } from './node.ts';
 import type { SourceObjects } from './standby/source-objects.ts';
@@ -126,6 +126,8 @@ export interface Observed {
    * only later.
    */
   readonly successor?: ObservedMember;
+  /** Their objects are in neither `members` nor `retained`. Absent if there are none. */
+  readonly prepared?: readonly PreparedMember[];
   /** Absent for a cluster without `standby`. */
   readonly standby?: StandbyFacts;
   /** Absent without `spec.standby`. */
@@ -147,9 +149,9 @@ export interface Observed {
   readonly earlier?: EarlierObservation;
   /**
    * `plan`: the reason of the plan whose act was refused last. `message`: that of Kubernetes or etcd. Absent after the
-   * act succeeds.
+   * act succeeds. `isRefused`: Kubernetes does not accept the object.
    */
-  readonly refused?: { readonly plan: Reason; readonly message: string };
+  readonly refused?: { readonly plan: Reason; readonly message: string; readonly isRefused?: boolean };
 }
 
 /**
@@ -215,6 +217,7 @@ export type TimerKind =
   | 'silent' // A new member has joined, and serves no clients.
   | 'quiet' // Meanwhile the raft log does not grow.
   | 'stranded' // A member that etcd does not know yet is on a node that is down.
+  | 'podless' // The member of a restore in place has its data, and no Pod.
   | 'unstarted' // A voter is not back after a restart for a new spec.
   | 'stray' // A learner that somebody else added has never started.
   | 'growing' // A volume is smaller than its PVC requests.

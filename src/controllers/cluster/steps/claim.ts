@@ -3,7 +3,7 @@ import { annotations, labels } from '../../../crd/labels.ts';
 import { claimKind, type Claim, type ObjectMeta } from '../../../kube/objects.ts';
 import { latchAnnotations, type Latch } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
-import { namespacedName, formatKeyValues, type StepDefinitions } from './definition.ts';
+import { namespacedName, formatKeyValues, type StepDefinitions, adoptionPatch } from './definition.ts';
 import { targetResourceKinds, formatMetadata, targetDisplayNames } from './objects.ts';
 
 /** A step that creates, deletes, expands, adopts or releases the PVC of a member. */
@@ -12,7 +12,7 @@ export type ClaimStep =
   /** Deletes the data with the PVC. */
   | { readonly kind: 'DeleteClaim'; readonly member: string; readonly uid: string }
   | { readonly kind: 'GrowClaim'; readonly member: string; readonly uid: string; readonly size: string }
-  /** Adopts a PVC of an earlier cluster with the same name. */
+  /** Adopts a PVC that was restored or prepared, or that an earlier cluster with the same name has left. */
   | { readonly kind: 'AdoptClaim'; readonly member: string; readonly uid: string; readonly metadata: ObjectMeta }
   /** The PVC stays, and no longer belongs to a member. */
   | { readonly kind: 'ReleaseClaim'; readonly member: string; readonly uid: string };
@@ -38,7 +38,7 @@ export const claimSteps: StepDefinitions<ClaimStep> = {
   },
   AdoptClaim: {
     execute: ({ kube }, o, { member, uid, metadata }) =>
-      kube.patch(claimKind, namespacedName(o, member), { metadata: { ...metadata, uid } }),
+      kube.patch(claimKind, namespacedName(o, member), adoptionPatch(uid, metadata)),
     describe: ({ uid, metadata }) => `takes over the PVC with UID ${uid}${formatMetadata(metadata)}`,
   },
   ReleaseClaim: {

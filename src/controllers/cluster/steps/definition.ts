@@ -1,9 +1,10 @@
 // What every step has: how it is executed, and its description for `explain`. Each subject (Pods, PVCs, membership, …)
 // has a file with its steps.
 import type { AddressedOrder, FeederState } from '../../../agent/protocol/feed-task.ts';
+import { labels } from '../../../crd/labels.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
 import type { Kube } from '../../../kube/kube.ts';
-import type { KubeObject } from '../../../kube/objects.ts';
+import type { KubeObject, ObjectMeta } from '../../../kube/objects.ts';
 import { clusterName } from '../assess/identity.ts';
 import type { Observed } from '../observed/observed.ts';
 
@@ -48,3 +49,8 @@ export function formatKeyValues(all: Readonly<Record<string, unknown>>): string 
   const pairs = Object.entries(all).map(([key, value]) => `${key.replace('etcdoperator.dev/', '')}=${String(value)}`);
   return pairs.length === 0 ? '' : `: ${pairs.join(' ')}`;
 }
+
+/** The patch with which a PVC or Pod becomes that of an ordinary member. */
+export const adoptionPatch = (uid: string, metadata: ObjectMeta) => ({
+  metadata: { ...metadata, uid, labels: { ...metadata.labels, [labels.preparedFor]: null } },
+});

@@ -1,8 +1,9 @@
 // Steps that create and delete all objects of a member, or that change a member to the current spec. Pure.
-import { annotations as notes, labels } from '../../../crd/labels.ts';
+import { annotations as notes } from '../../../crd/labels.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
 import { deepEqual } from '../../../values/deep-equal.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clusterName, originalUIDOf } from '../assess/identity.ts';
 import { wantsPasswordAuth } from '../assess/auth/login.ts';
 import { mediumOfNewMembers } from '../assess/medium.ts';
@@ -12,9 +13,10 @@ import { withSpecOf } from '../assess/trial.ts';
 import { nextSize, specForMember } from '../assess/volumes.ts';
 import { desiredClaim } from '../desired/claim.ts';
 import { desiredImage } from '../desired/container.ts';
-import type { Role } from '../desired/names.ts';
+import { withoutClusterUID, type Role } from '../desired/names.ts';
 import { memberPlacement, withPlacement, type Placement } from '../desired/placement.ts';
 import { desiredPod, podHashesOf } from '../desired/pod.ts';
+import { memberSelector } from '../desired/services.ts';
 import { latchOfTLS, notedTLS } from '../desired/tls.ts';
 import { bytesOf, grownSizeOf } from '../observed/grown-size.ts';
 import { latchAnnotations, type Latch } from '../observed/latch.ts';
@@ -37,17 +39,21 @@ interface NewMemberPod {
   /** Members that the same act creates earlier, so that the observation lacks them. */
   readonly siblings?: readonly string[];
   readonly required?: Placement['required'];
+  readonly node?: string | undefined;
+  /** The labels of the Pods that the scheduler spreads. Default: those of members. */
+  readonly selector?: Record<string, string>;
 }
 
 /** The step that creates the Pod of a member, with the spec and TLS settings that apply to it. */
 export function createPodStep(o: Observed, wanted: NewMemberPod): Extract<Step, { kind: 'CreatePod' }> {
-  const { member, version, role } = wanted;
+  const { member, version, role, node } = wanted;
   const found = o.members.find(({ name }) => name === member);
   const spec = specForMember(withSpecOf(o, member), found);
   const tls = podTLS(o, tlsAtStart(o, found));
   const { settings, certificates: authorities } = o;
   const unplaced = desiredPod({ cluster: clusterName(o), spec, settings, member, version, role, tls, authorities });
-  const placed = withPlacement(unplaced, spec.pod, placementOf(o, wanted));
+  const noted = node === undefined ? unplaced : withAnnotation(unplaced, notes.pinnedTo, node);
+  const placed = withPlacement(noted, spec.pod, placementOf(o, wanted));
   const volumeBytes = (found?.claim && nextSize(found.claim)) ?? bytesOf(spec.storage.size);
   const pod = withAnnotation(placed, notes.volumeBytes, String(volumeBytes));
   const isForOperator =
@@ -55,10 +61,11 @@ export function createPodStep(o: Observed, wanted: NewMemberPod): Extract<Step, 
   return { kind: 'CreatePod', member, pod: isForOperator ? withOperatorAccessAnnotation(pod) : pod };
 }
 
-function placementOf(o: Observed, { member, vacating = [], siblings = [], required }: NewMemberPod): Placement {
+function placementOf(o: Observed, wanted: NewMemberPod): Placement {
+  const { member, vacating = [], siblings = [], required, node, selector = memberSelector(clusterName(o)) } = wanted;
   const others = new Set([...o.members.map(({ name }) => name), ...siblings]);
   const staying = [...others].filter((name) => name !== member && !vacating.includes(name));
-  return { ...memberPlacement(clusterName(o), staying, vacating), ...(required && { required }) };
+  return { ...memberPlacement(selector, staying, vacating), ...withoutUndefined({ required, node }) };
 }
 
 /**
@@ -164,8 +171,8 @@ export function createMemberToRestoreSteps(o: Observed, { member, ...rest }: New
  */
 export function createDetachedClaimStep(o: Observed, { member, version }: NewMemberClaim): Step {
   const claim = claimToRestore(o, { member, version });
-  const { [labels.clusterUID]: _, ...others } = claim.metadata?.labels ?? {};
-  return { kind: 'CreateClaim', member, claim: { ...claim, metadata: { ...claim.metadata, labels: others } } };
+  const labels = withoutClusterUID(claim.metadata?.labels);
+  return { kind: 'CreateClaim', member, claim: { ...claim, metadata: { ...claim.metadata, labels } } };
 }
 
 /**
@@ -217,7 +224,7 @@ export function unusedMemberNames(o: Observed, count: number): readonly string[]
   const planned = kind === 'CreateClaim' ? (target ?? '').split(',') : [];
   const taken = new Set([
     ...o.members.map((m) => m.name),
-    ...o.retained.map(({ name }) => name),
+    ...[...o.retained, ...(o.prepared ?? [])].map(({ name }) => name),
     ...(o.cluster.status?.bootstrap?.members ?? []),
   ]);
   return [...planned, ...o.freshNames].filter((name) => name !== '' && !taken.has(name)).slice(0, count);

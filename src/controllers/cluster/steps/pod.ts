@@ -7,7 +7,7 @@ import { etcdContainerName, imagesAnnotation } from '../desired/container.ts';
 import { ticketName, type Role } from '../desired/names.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { namespacedName, type StepDefinitions } from './definition.ts';
+import { namespacedName, type StepDefinitions, adoptionPatch } from './definition.ts';
 import { formatMetadata } from './objects.ts';
 
 /** The step that changes the etcd image of a Pod in place. */
@@ -42,7 +42,7 @@ export type PodStep =
   | { readonly kind: 'EvictPod'; readonly member: string; readonly uid: string }
   /** Fails if Kubernetes would refuse the eviction. */
   | { readonly kind: 'DryRunEviction'; readonly member: string; readonly uid: string }
-  /** Adopts a Pod of an earlier cluster with the same name. */
+  /** Adopts a Pod that was prepared, or that an earlier cluster with the same name has left. */
   | { readonly kind: 'AdoptPod'; readonly member: string; readonly uid: string; readonly metadata: ObjectMeta }
   /**
    * The Pod of a member that a person gave up. No Service selects the Pod any more, and the operator does not wait for
@@ -87,7 +87,7 @@ export const podSteps: StepDefinitions<PodStep> = {
   },
   AdoptPod: {
     execute: ({ kube }, o, { member, uid, metadata }) =>
-      kube.patch(podKind, namespacedName(o, member), { metadata: { ...metadata, uid } }),
+      kube.patch(podKind, namespacedName(o, member), adoptionPatch(uid, metadata)),
     describe: ({ uid, metadata }) => `takes over the Pod with UID ${uid}${formatMetadata(metadata)}`,
   },
   ReleasePod: {

@@ -14,6 +14,7 @@ import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { deletedSourceClaim } from '../../assess/survivor.ts';
 import { hasCertificates } from '../../assess/tls.ts';
 import { restorePodName } from '../../desired/names.ts';
+import { ignoringMembers } from '../../desired/placement.ts';
 import { desiredRestorePod } from '../../desired/restore-pod.ts';
 import type { Latch } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -69,7 +70,9 @@ export const restoreData = (o: Observed, context: RestoreContext, m: ObservedMem
     isDone: ({ latch }) => latch.restored !== undefined && latch.restored !== 'No',
     podFor(member) {
       const input = restorePodInput(o, context.record, member);
-      return input && desiredRestorePod(input);
+      const pod = input && desiredRestorePod(input);
+      const old = o.members.map(({ name }) => name);
+      return pod && o.successor !== undefined ? ignoringMembers(pod, old) : pod;
     },
     notes: ({ manifest = 'Yes', lastEntry, reached, createdAt }) => ({
       restored: manifest,

@@ -64,7 +64,9 @@ const blockingAllRules = (doing: Act): Act => ({ ...doing, lacks: 'everything' }
  */
 function deleteClaims(o: Observed): RuleVerdict | undefined {
   const current = o.members.filter(({ latch }) => !isQuarantined(latch) || latch.standby === 'Follows');
-  const steps = [...current, ...(o.successor === undefined ? [] : [o.successor])].flatMap(deleteClaim);
+  const steps = [...current, ...(o.prepared ?? []), ...(o.successor === undefined ? [] : [o.successor])].flatMap(
+    deleteClaim,
+  );
   const names = formatShortList(steps.map(stepTargetOf));
   const message = `The cluster is being deleted with whenDeleted: Delete. The operator deletes PVCs and their data: ${names}.`;
   const doing = actIfAny('DeletingPVCs', message, steps);

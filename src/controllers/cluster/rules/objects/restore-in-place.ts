@@ -1,5 +1,5 @@
 // An EtcdOperation of type Restore: the data of a snapshot replaces that of the cluster. The old members serve until
-// the new data is complete. Then they end, and only then the restored member starts. Their PVCs stay, and only a person
+// the new data is complete, and its Pod is ready to start. Then they end, and only then the restored member starts. Their PVCs stay, and only a person
 // deletes them.
 // Why in this order: docs/decisions/0023-restores.md
 import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
@@ -23,6 +23,7 @@ import { recoverFromSurvivors } from '../../gates/restore/continue-with-data.ts'
 import { bootstrapSettingsOf, type BootstrapSettings } from '../../gates/new-members.ts';
 import { handleLostVolumes } from '../../gates/restore/lost-volumes.ts';
 import { isRestoreToOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from '../../gates/restore/newest.ts';
+import { waitForFirstPod } from '../../gates/restore/prepared.ts';
 import { isSnapshotRecoveryDue, lastResortSnapshot } from '../../gates/restore/quorum-loss.ts';
 import { readRaftLogs } from '../../gates/restore/raft-logs.ts';
 import {
@@ -67,7 +68,7 @@ export const restoreInPlaceRule: Rule = {
   decide(o) {
     const { clusterID, restore, bootstrap } = o.cluster.status ?? {};
     if (isRecovering(o))
-      return stopOldMembers(o) ?? adoptRestoredClaim(o) ?? (bootstrap && handleLostVolumes(o, bootstrap));
+      return adoptRestoredClaim(o) ?? stopOldMembers(o) ?? (bootstrap && handleLostVolumes(o, bootstrap));
     // With an invalid spec, the old members would end, and the new one would not start.
     if (clusterID === undefined || specProblems(o).length > 0) return undefined;
     return restore === undefined ? beginRestore(o) : continueRestore(o, clusterID, restore);
@@ -140,6 +141,7 @@ function restoreFromStore(o: Observed, clusterID: string, restore: RestoreStatus
   return (
     ensureNewestWrites(o, restore, successor) ??
     waitForCertificates(o, notedTLS(successor.latch), purpose.impact) ??
+    waitForFirstPod(o, purpose, successor) ??
     commitDataReplacement(o, clusterID, restore, successor)
   );
 }
@@ -258,9 +260,10 @@ function adoptRestoredClaim(o: Observed): RuleVerdict | undefined {
   const { name = '', claim } = o.successor ?? {};
   if (claim === undefined) return undefined;
   const metadata = { labels: memberLabels(clusterName(o), name) };
-  return act('ReplacingData', `The restored PVC ${name} becomes that of the first member.`, [
+  const adoption = act('ReplacingData', `The restored PVC ${name} becomes that of the first member.`, [
     { kind: 'AdoptClaim', member: name, uid: claim.uid, metadata },
   ]);
+  return { ...adoption, lacks: 'everything' };
 }
 
 // Other data replaces that of the whole cluster. The old members end before the first new one starts, and their PVCs

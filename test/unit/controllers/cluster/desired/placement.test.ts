@@ -1,14 +1,18 @@
 // Which Pods the scheduler counts against a new Pod. The scenarios `placement-…` show what it makes of that.
 import { expect, test } from '@jest/globals';
+import type { V1PodAffinityTerm } from '@kubernetes/client-node';
 import {
+  ignoringMembers,
   memberPlacement,
   membersPerDomainLimit,
   withPlacement,
 } from '../../../../../src/controllers/cluster/desired/placement.ts';
+import { memberSelector } from '../../../../../src/controllers/cluster/desired/services.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import type { EtcdClusterSpec } from '../../../../../src/crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
+import { type Raw } from '../../../../../src/kube/objects.ts';
 import type { Pod } from '../../../../../src/kube/objects.ts';
 import {
   beforeBootstrap,
@@ -84,7 +88,7 @@ test('the restore Pods of a standby count each other', async () => {
   }
 });
 
-const placement = memberPlacement(cluster, [nameOf('a')], [nameOf('b')]);
+const placement = memberPlacement(memberSelector(cluster), [nameOf('a')], [nameOf('b')]);
 const placed = (settings: EtcdClusterSpec['pod']): Pod => withPlacement({}, settings, placement);
 const required = { maxSkew: 1, minDomains: 3, topologyKey: hostname, whenUnsatisfiable: 'DoNotSchedule' };
 
@@ -113,4 +117,18 @@ test('a required constraint of the operator gives way to one of the spec with th
   const limited = { ...placement, required: membersPerDomainLimit('node', 2, 5) };
   const pod = withPlacement({}, { topologySpreadConstraints: [required] }, limited);
   expect(pod.spec?.topologySpreadConstraints).toMatchObject([required]);
+});
+
+test('a required anti-affinity can ignore the old members, and still counts all other Pods', () => {
+  const given = { key: 'tier', operator: 'Exists' };
+  const withTerms = (requiredDuringSchedulingIgnoredDuringExecution: Raw<V1PodAffinityTerm>[]) => ({
+    spec: { containers: [], affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution } } },
+  });
+  const termsOf = (...matchExpressions: object[]) => [
+    { topologyKey: 'zone', labelSelector: { matchLabels: { app: 'etcd' }, matchExpressions } },
+    { topologyKey: 'zone', labelSelector: null },
+  ];
+  const ignored = { key: 'etcdoperator.dev/member', operator: 'NotIn', values: ['old'] };
+  const [before, after] = JSON.parse(JSON.stringify([termsOf(given), termsOf(given, ignored)]));
+  expect(ignoringMembers(withTerms(before), ['old'])).toEqual(withTerms(after));
 });

@@ -175,12 +175,14 @@ test('a restore starts no old member of a replaced source, and can be cancelled 
   const c = await startDrivenCluster({ size: 3 });
   const note = { [annotations.replacedBy]: replacementNote(c.clusterID, { clusterID: 'abcd', name: 'new' }) };
   await c.env.others.patch(etcdClusters, at, { metadata: { annotations: note } });
+  const old = await c.names();
   await c.env.deletePods();
   c.env.kubelet.brokenRestore = { phase: 'Pending' };
   await createOperation(c.env, 'slow', { type: 'Restore', clusterID: c.clusterID, restore: fromSnapshot });
   await c.passes(15);
   const pods = async () => (await listAll(c.env, podKind)).map(({ metadata }) => metadata?.name);
-  expect(await pods()).toEqual([expect.stringMatching(/-restore$/)]);
+  expect(await pods()).toContainEqual(expect.stringMatching(/-restore$/));
+  expect((await pods()).filter((name = '') => old.includes(name))).toEqual([]);
   c.env.others.remove(etcdOperations, { ...at, name: 'slow' });
   await c.passes(10);
   expect([await pods(), (await c.status()).plan?.reason]).toEqual([[], 'Replaced']);

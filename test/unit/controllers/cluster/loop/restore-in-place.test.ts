@@ -4,7 +4,7 @@
 import { expect, test } from '@jest/globals';
 import { etcdClusters, etcdOperations } from '../../../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
-import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
+import { claimKind, configMapKind, podKind, type Kind, type KubeObject } from '../../../../../src/kube/objects.ts';
 import { snapshotEntries } from '../../../../support/fakes/restore.ts';
 import { fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
@@ -114,7 +114,7 @@ test('without a version in the spec, the cluster keeps its version under an oper
 test.each(['before', 'after'] as const)(
   'also if the operator is stopped %s any write, and another one continues',
   async (when) => {
-    const began = await begin(1);
+    const began = await begin(3);
     const { operator, left } = captureInterruptions(began.env, when);
     await finish(began.env, operator);
     for (const { env, at: write } of sampleOf(left)) {
@@ -198,15 +198,17 @@ test('without the operation, what was prepared is deleted', async () => {
   expect((await env.others.list(podKind, { namespace: at.namespace })).items).toHaveLength(1);
 });
 
-test('no old member has a Pod beside that of the restored one', async () => {
+test('no new member has a ticket while an old member has a Pod', async () => {
   const { env, old } = await begin(3);
   const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
+  const membersWith = async (kind: Kind<KubeObject>) =>
+    (await env.others.list(kind, { namespace: at.namespace })).items.flatMap(
+      ({ metadata }) => metadata?.labels?.[labels.member] ?? [],
+    );
   await reconcileUntil(env, all, async () => {
-    const { items } = await env.others.list(podKind, { namespace: at.namespace });
-    const names = items
-      .filter(({ metadata }) => metadata?.labels?.[labels.role])
-      .map(({ metadata }) => metadata?.name ?? '');
-    expect(names.some((name) => old.includes(name)) && names.some((name) => !old.includes(name))).toBe(false);
+    const hasOldPod = (await membersWith(podKind)).some((name) => old.includes(name));
+    const hasNewTicket = (await membersWith(configMapKind)).some((name) => !old.includes(name));
+    expect(hasOldPod && hasNewTicket).toBe(false);
     return hasOperationSucceeded(env, 'back');
   });
 });

@@ -5,7 +5,7 @@ import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
 import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
 import { exampleSpec } from '../desired/example.ts';
-import { snapshotEntries } from '../../../../support/fakes/restore.ts';
+import { isRestorePod, snapshotEntries } from '../../../../support/fakes/restore.ts';
 import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
@@ -111,7 +111,8 @@ test('the last error stays in the status while the restore is tried again', asyn
 });
 
 const container = { image: '', imageID: '', ready: false, restartCount: 0 };
-const restorePodOf = async ({ others }: TestEnv) => (await others.list(podKind, { namespace: at.namespace })).items[0];
+const restorePodOf = async ({ others }: TestEnv) =>
+  (await others.list(podKind, { namespace: at.namespace })).items.find(isRestorePod);
 
 test('the status has the progress of a download, and a log that cannot be read stops nothing', async () => {
   const env = await begin();

@@ -32,6 +32,7 @@ import {
   withSpec,
   withStatus,
   type Modifier,
+  awaitingTicket,
 } from '../../../../support/builders/observed.ts';
 import { restartSpec } from '../../../../support/loop/operations.ts';
 import { withRetained, retainedObject } from '../../../../support/builders/retained.ts';
@@ -304,7 +305,8 @@ describe('the last snapshot', () => {
 
   test('replaces the data only when the certificates of the restored member exist', () => {
     const successor = member('v', noPod(), latch({ restored: 'nightly.json', peerTLS: 'On', clientTLS: 'Require' }));
-    const isRestored: Modifier = (o) => ({ ...o, successor });
+    const prepared = [{ ...member('v', awaitingTicket()), token: 't', isPinned: false }];
+    const isRestored: Modifier = (o) => ({ ...o, successor, prepared });
     expect(begun(secured, isRestored)).toMatchObject({ kind: 'wait', reason: 'WaitingForCertificates' });
     expect(begun(secured, isRestored, issued)?.reason).toBe('ReplacingData');
   });

@@ -1,0 +1,53 @@
+// Separates the objects of prepared members from all others, so that only their own rules see them. Pure.
+import { annotations, labels } from '../../../../crd/labels.ts';
+import type { KubeObject } from '../../../../kube/objects.ts';
+import { ticketName, type ClusterName } from '../../desired/names.ts';
+import { latchOf } from '../../observed/latch.ts';
+import type { PreparedMember } from '../../observed/member.ts';
+import { findMemberClaim, hasClusterUID, isOwned, joinUnlistedMember } from '../join.ts';
+import type { KubeReads } from '../kube.ts';
+
+const nameOf = ({ metadata }: KubeObject): string => metadata?.name ?? '';
+const tokenOf = (object: KubeObject | undefined): string | undefined => object?.metadata?.labels?.[labels.preparedFor];
+
+/** The prepared members, and the reads without their objects. */
+export function splitPrepared(
+  cluster: ClusterName,
+  reads: KubeReads,
+): { readonly prepared: readonly PreparedMember[]; readonly others: KubeReads } {
+  const isPrepared = (object: KubeObject): boolean =>
+    tokenOf(object) !== undefined &&
+    (hasClusterUID(cluster)(object) || isOwned(cluster, object)) &&
+    !hasPossiblyStarted(reads, nameOf(object));
+  const names = new Set([...reads.claims, ...reads.pods].filter(isPrepared).map(nameOf));
+  if (names.size === 0) return { prepared: [], others: reads };
+  // The PVC that gets the restored data has no such label. It stays with its member, and so does the Service.
+  const withOwnClaim = new Set(
+    [...names].filter((name) => [findMemberClaim(reads, name) ?? []].flat().every(isPrepared)),
+  );
+  const find = <T extends KubeObject>(all: readonly T[], among: ReadonlySet<string>, name: string) =>
+    all.find((each) => among.has(name) && nameOf(each) === name);
+  const prepared = [...names].sort().map((name): PreparedMember => {
+    const pod = find(reads.pods, names, name);
+    const claim = find(reads.claims, withOwnClaim, name);
+    const service = find(reads.services.filter(hasClusterUID(cluster)), withOwnClaim, name);
+    return {
+      ...joinUnlistedMember(cluster, { name, pod, claim, service }, reads),
+      token: tokenOf(claim) ?? tokenOf(pod) ?? '',
+      isPinned: pod?.metadata?.annotations?.[annotations.pinnedTo] !== undefined,
+    };
+  });
+  const others = {
+    ...reads,
+    pods: reads.pods.filter((each) => !names.has(nameOf(each))),
+    foundPods: Object.fromEntries(Object.entries(reads.foundPods).filter(([name]) => !names.has(name))),
+    claims: reads.claims.filter((each) => !withOwnClaim.has(nameOf(each))),
+    services: reads.services.filter((each) => !withOwnClaim.has(nameOf(each))),
+  };
+  return { prepared, others };
+}
+
+/** An earlier release does not know the label, and leaves it on a member that it starts. */
+const hasPossiblyStarted = (reads: KubeReads, name: string): boolean =>
+  latchOf(findMemberClaim(reads, name)).claimUID !== undefined ||
+  reads.tickets.some((ticket) => nameOf(ticket) === ticketName(name));
