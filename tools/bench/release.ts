@@ -1,45 +1,22 @@
-// The benchmark `release`: this checkout beside the previous release and a script, in one run, because machines differ
-// by a factor of two. They take turns, and each turn has new operator processes and one cluster for all its rows.
+// The benchmark `release`: this checkout beside the previous release and a script. Each turn has one cluster for all
+// its rows.
 import { measureCosts } from './idle.ts';
-import { loadOperators, switchOperator } from './operators.ts';
 import { chosenRows, releaseRows, sides, type BenchOptions, type ReleaseRow, type Side } from './options.ts';
 import { measureRollouts } from './release/rollouts.ts';
 import { measureChanges, measureNewCluster } from './release/steps.ts';
-import { formatSides, type ReleaseTrial, type Sample } from './release/table.ts';
+import type { ReleaseTrial } from './release/table.ts';
 import { inNamespace, type LocalEnv } from './trial.ts';
+import { takeTurns } from './turns.ts';
 
-/** As in the manifests. */
-const replicas = 2;
 /** The wait between the creation and the measurement of an idle operator. */
 const settleMs = 30_000;
 
-/** Runs the benchmark, and prints its table, also after a failure. Leaves the operator of this checkout installed. */
-export async function measureRelease(
-  env: LocalEnv,
-  options: BenchOptions,
-  report: (line: string) => void,
-): Promise<void> {
-  const images = await loadOperators(env, report);
-  const samples: Sample[] = [];
-  let installed = images.current;
-  try {
-    for (const { side, run, rows } of planTurns(options)) {
-      if (side !== 'hand') {
-        installed = images[side];
-        await switchOperator(env, installed, replicas);
-      }
-      const note: ReleaseTrial['note'] = (title, value, target) => {
-        samples.push({ side, title, value, target });
-        report(`release ${run}, ${side}: ${title}: ${Number(value.toFixed(2))}`);
-      };
-      await inNamespace(env, `bench-release-${run}-${side}`, report, (trial) =>
-        measureTurn({ ...trial, by: side === 'hand' ? 'hand' : 'operator', note }, rows, options),
-      );
-    }
-  } finally {
-    report(`\n${formatSides(samples)}\n`);
-    if (installed !== images.current) await switchOperator(env, images.current, replicas);
-  }
+export function measureRelease(env: LocalEnv, options: BenchOptions, report: (line: string) => void): Promise<void> {
+  return takeTurns(env, { name: 'release', turns: planTurns(options), report }, ({ side, run, rows }, note) =>
+    inNamespace(env, `bench-release-${run}-${side}`, report, (trial) =>
+      measureTurn({ ...trial, by: side === 'hand' ? 'hand' : 'operator', note }, rows, options),
+    ),
+  );
 }
 
 /** The rows that one side measures on one cluster. */

@@ -1,4 +1,4 @@
-// The figures of the benchmark `release`, and their table. Pure.
+// The figures of the benchmarks in which sides take turns, and their table. Pure.
 import { previousCommit } from '../operators.ts';
 import { sides, type Side } from '../options.ts';
 import { formatMedianAndRange, median, table } from '../page.ts';
@@ -12,23 +12,27 @@ export interface Sample {
   readonly target?: string | undefined;
 }
 
+/** Prints a value at once, and keeps it for the table. */
+export type Note = (title: string, value: number, target?: string) => void;
+
 /** The context of one side's turn. */
 export interface ReleaseTrial extends ComparedTrial {
-  /** Prints a value at once, and keeps it for the table. */
-  readonly note: (title: string, value: number, target?: string) => void;
+  readonly note: Note;
 }
 
-/** Formats a table with a column for each side, and the ratios of this checkout's median to those of the others. */
+/** Formats a table with a column for each side, and the ratios of their medians. */
 export function formatSides(samples: readonly Sample[]): string {
   const rows = [...Map.groupBy(samples, ({ title }) => title)].map(([title, same]) => {
     const valuesOf = (wanted: Side) => same.filter(({ side }) => side === wanted).map(({ value }) => value);
-    const ratioTo = (other: Side) => {
+    const ratio = (side: Side, other: Side) => {
       const base = median(valuesOf(other));
-      return base === 0 || valuesOf('current').length === 0 ? '' : (median(valuesOf('current')) / base).toFixed(2);
+      return base === 0 || valuesOf(side).length === 0 ? '' : (median(valuesOf(side)) / base).toFixed(2);
     };
     const digits = same.every(({ value }) => Number.isInteger(value)) ? 0 : 1;
     const cells = sides.map((side) => formatMedianAndRange(valuesOf(side), digits));
-    return [title, ...cells, ratioTo('previous'), ratioTo('hand'), same[0]?.target ?? ''];
+    const ratios = [ratio('current', 'previous'), ratio('current', 'hand'), ratio('previous', 'hand')];
+    return [title, ...cells, ...ratios, same[0]?.target ?? ''];
   });
-  return table(['', previousCommit, 'this version', 'by hand', '× previous', '× by hand', 'target'], rows);
+  const ratioTitles = ['× previous', '× by hand', `${previousCommit} × by hand`];
+  return table(['', previousCommit, 'this version', 'by hand', ...ratioTitles, 'target'], rows);
 }

@@ -57,8 +57,9 @@ test('the table has a ratio only where both sides were measured', () => {
   const text = formatSides([
     { side: 'previous', title: 'both', value: 5, target: 'half' },
     { side: 'current', title: 'both', value: 2.5, target: 'half' },
+    { side: 'hand', title: 'both', value: 2, target: 'half' },
     { side: 'previous', title: 'one', value: 3 },
   ]);
-  expect(text).toContain('| both | **5.0** | **2.5** |  | 0.50 |  | half |');
-  expect(text).toContain('| one | **3** |  |  |  |  |  |');
+  expect(text).toContain('| both | **5.0** | **2.5** | **2.0** | 0.50 | 1.25 | 2.50 | half |');
+  expect(text).toContain('| one | **3** |  |  |  |  |  |  |');
 });
