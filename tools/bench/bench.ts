@@ -20,8 +20,10 @@ import { chosenRows, defaultBenchmarks, fleetRows, type Benchmark, type BenchOpt
 import { replaceFigures, formatTables, type Figures } from './page.ts';
 import { measureRelease } from './release.ts';
 import { measureRestore } from './restore.ts';
+import { measureRestores } from './restores.ts';
 import { measureSnapshot } from './snapshot.ts';
 import { measureStandby } from './standby.ts';
+import { measureStarts } from './starts.ts';
 import type { LocalEnv } from './trial.ts';
 import { measureUsage } from './usage.ts';
 import { measureUsers } from './users.ts';
@@ -49,12 +51,14 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
   if (names.length === 0) return;
   // Before the load of the local cluster.
   const machine = await describeMachine();
-  await using env = lazyLocalEnv(report);
+  await using env = lazyLocalEnv(options, report);
   const all: Figures[] = [];
   await measureEach(names, report, async (name) => {
     if (name === 'usage') return report(formatTables([{ amounts: await measureUsage(options, report) }]));
     if (name === 'lifecycle') return measureLifecycle(env.get, options, report);
     if (name === 'release') return measureRelease(await env.get(), options, report);
+    if (name === 'restores') return measureRestores(await env.get(), options, report);
+    if (name === 'starts') return measureStarts(await env.get(), options, report);
     if (name === 'degraded') return measureRows(await env.get(), options, report);
     const figures =
       name === 'fleet'
@@ -90,7 +94,7 @@ function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): numb
 
 /** Runs one benchmark that takes no option but a count, and resolves to its figures. */
 async function runBenchmark(
-  name: Exclude<Benchmark, 'release' | 'fleet' | 'degraded' | 'usage' | 'lifecycle'>,
+  name: Exclude<Benchmark, 'release' | 'restores' | 'starts' | 'fleet' | 'degraded' | 'usage' | 'lifecycle'>,
   env: GetEnv,
   times: number,
   report: Report,
@@ -150,11 +154,11 @@ type GetEnv = () => Promise<LocalEnv>;
  * Provides one local Kubernetes cluster for all benchmarks that need one: started on first use, and stopped on
  * disposal.
  */
-function lazyLocalEnv(report: Report): { get: GetEnv } & AsyncDisposable {
+function lazyLocalEnv({ profile }: BenchOptions, report: Report): { get: GetEnv } & AsyncDisposable {
   let started: ReturnType<typeof startLocalEnv> | undefined;
   return {
     async get() {
-      const env = await (started ??= startLocalEnv({ name: `bench-${process.pid}`, report }));
+      const env = await (started ??= startLocalEnv({ name: `bench-${process.pid}`, profile, report }));
       const { local } = env;
       if (local === undefined) throw new Error('benchmarks run inside a local cluster');
       return { ...env, local };

@@ -3,7 +3,8 @@ import { goneBenchmarks } from './gone.mjs';
 
 export const benchUsage = `Usage: npm run bench [-- --only NAME[,NAME...]] [--runs N] [--minutes N] [--clusters N]
                      [--replicas N] [--gigabytes N] [--steps STEP[,STEP...]] [--rows ROW[,ROW...]]
-                     [--rollouts N] [--idle N] [--by SIDE[,SIDE...]]
+                     [--rollouts N] [--idle N] [--by SIDE[,SIDE...]] [--members N]
+                     [--profile cloud] [--delay N] [--parallel N]
 
 Measures on a local cluster, and prints the figures. Run it on a machine that does nothing else.
 docs/benchmarks.md holds one run on one machine, so only a run of all benchmarks writes that page.
@@ -17,13 +18,19 @@ Options
   --replicas N        how many replicas share them, after one has carried all (default: 3)
   --gigabytes N       the size of the database of lifecycle and usage (default: 0.2)
   --steps STEP        of lifecycle: migrate,restore,grow,restart,snapshot,backlog,upgrade,defragment
+  --members N         to how many members the step restore of lifecycle first grows the cluster
   --rows ROW          of degraded: its faults, such as slow-leader,cut-link. See docs/benchmarks.md
                       of release: create,idle,scale,leader,volume,rollout
+                      of starts: create,backup,bootstrap,restore-test,snapshot,snapshot-quick,time,
+                      time-quick,revision,revision-quick,newest,quorum
                       of fleet, after the creation: idle,detection,rebalance,failover
   --rollouts N        how many rollouts each operator does in release (default: 10)
   --idle N            for how many minutes release and fleet measure an idle operator (default: 1)
-  --by SIDE           of release: previous,current,hand (default: all). If it names previous, fleet
-                      also measures the idle costs of the previous release
+  --by SIDE           of release, restores and starts: previous,current,hand (default: all). If it
+                      names previous, fleet also measures the idle costs of the previous release
+  --profile cloud     a local cluster with slow Pod starts. Only for starts, which needs it
+  --delay N           for how many seconds starts delays each Pod (default: 60)
+  --parallel N        how many operations starts runs side by side (default: 4)
 
 Benchmarks
   create              three members from nothing
@@ -40,6 +47,8 @@ Benchmarks
   idle                memory, CPU and API requests of the operator when nothing happens
   fleet               300 simulated clusters: creation, repairs meanwhile, idle, a killed replica
   release             this checkout beside the previous release and a script. Only with --only
+  restores            the same for a restore of 300 MB, with a timeline of each. Only with --only
+  starts              the Pod starts that operations wait for, and their outages. Only with --only
   standby             a standby follows under 500 writes a second, and takes over. Only with --only
   large               agents under mass deletes, large values and many leases. Only with --only
   degraded            how long clients suffer from a slow, stuck or cut-off member. Only with --only

@@ -37,15 +37,17 @@ const localClusterGigabytes = 3;
  */
 export async function measureLifecycle(
   getEnv: () => Promise<LocalEnv>,
-  { gigabytes = 0.2, steps: chosen = lifecycleSteps }: BenchOptions,
+  { gigabytes = 0.2, members = 1, steps: chosen = lifecycleSteps }: BenchOptions,
   report: (line: string) => void,
 ): Promise<void> {
-  await requireFreeDisk(localClusterGigabytes + gigabytes * Math.max(...chosen.map((step) => steps[step].copies)));
+  // Each further member keeps its old volume in a restore.
+  const copies = Math.max(...chosen.map((step) => steps[step].copies)) + 3 * (members - 1);
+  await requireFreeDisk(localClusterGigabytes + gigabytes * copies);
   const env = await getEnv();
   if (chosen.includes('upgrade')) await env.local.loadImage((await ensureImage('etcd-3.7', report)).archive);
   await inNamespace(env, 'lifecycle', report, async (scenarioRun) => {
     await using monitor = new Monitor(scenarioRun, gigabytes, report);
-    const run = { ...scenarioRun, gigabytes, monitor, report };
+    const run = { ...scenarioRun, gigabytes, members, monitor, report };
     await createCertificate(scenarioRun, [sourceName, clusterName]);
     await createBackupClaim(run);
     await fill(run, chosen.includes('migrate') ? sourceName : clusterName);

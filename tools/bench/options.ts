@@ -1,6 +1,7 @@
 // The benchmarks, and the words after `npm run bench --`.
 import { parseArgs } from 'node:util';
 import { rowNames } from '../../test/support/degraded/rows.ts';
+import { isProfile, unknownProfileMessage, type Profile } from '../cluster/profiles.ts';
 import { goneBenchmarks } from './gone.mjs';
 
 /**
@@ -24,6 +25,8 @@ export const defaultBenchmarks = [
 /** The names of all benchmarks, including those that take long, and so run only if they are named. */
 const allBenchmarks = [
   'release',
+  'restores',
+  'starts',
   ...defaultBenchmarks,
   'standby',
   'large',
@@ -59,7 +62,24 @@ export type ReleaseRow = (typeof releaseRows)[number];
 export const fleetRows = ['idle', 'detection', 'rebalance', 'failover'] as const;
 export type FleetRow = (typeof fleetRows)[number];
 
-const allRows = [...new Set([...rowNames, ...releaseRows, ...fleetRows])];
+/** The rows of the benchmark `starts`, in run order. */
+export const startsRows = [
+  'create',
+  'backup',
+  'bootstrap',
+  'restore-test',
+  'snapshot',
+  'snapshot-quick',
+  'time',
+  'time-quick',
+  'revision',
+  'revision-quick',
+  'newest',
+  'quorum',
+] as const;
+export type StartsRow = (typeof startsRows)[number];
+
+const allRows = [...new Set([...rowNames, ...releaseRows, ...fleetRows, ...startsRows])];
 
 /** Who acts: the operator of the previous release, that of this checkout, or a script. */
 export const sides = ['previous', 'current', 'hand'] as const;
@@ -96,11 +116,22 @@ export interface BenchOptions {
   readonly gigabytes?: number;
   /** Default: all. */
   readonly steps?: readonly LifecycleStep[];
-  /** Of `degraded`, `release` and `fleet`. Default: all. */
+  /** To how many members the step `restore` of `lifecycle` first grows the cluster. Default: it stays at one. */
+  readonly members?: number;
+  /** Of the local cluster. Only `starts` has one. */
+  readonly profile?: Profile;
+  /** For how many seconds `starts` delays a Pod. Default: 60. */
+  readonly delay?: number;
+  /** How many operations `starts` runs side by side. Default: 4. */
+  readonly parallel?: number;
+  /** Of `degraded`, `release`, `starts` and `fleet`. Default: all. */
   readonly rows?: readonly string[];
   /** How many rollouts each operator does in `release`. Default: 10. */
   readonly rollouts?: number;
-  /** The sides of `release`. Default: all. With `previous`, `fleet` also measures that operator's idle costs. */
+  /**
+   * The sides of `release`, `restores` and `starts`. Default: all. With `previous`, `fleet` also measures that
+   * operator's idle costs.
+   */
   readonly by?: readonly Side[];
 }
 
@@ -118,6 +149,10 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
     rollouts: { type: 'string' },
     idle: { type: 'string' },
     by: { type: 'string' },
+    members: { type: 'string' },
+    profile: { type: 'string' },
+    delay: { type: 'string' },
+    parallel: { type: 'string' },
   } as const;
   const { values } = parseArgs({ args: [...args], options });
   const words = values.only?.flatMap((word) => word.split(',')) ?? [...defaultBenchmarks];
@@ -129,6 +164,7 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
   return {
     names,
     gone,
+    ...parseProfile(values.profile, names),
     ...(values.gigabytes === undefined ? {} : { gigabytes: parseGigabytes(values.gigabytes) }),
     ...(values.steps === undefined ? {} : { steps: parseChoices('step', lifecycleSteps, values.steps) }),
     ...(values.rows === undefined ? {} : { rows: parseChoices('row', allRows, values.rows) }),
@@ -138,7 +174,17 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
 }
 
 /** The command line options of the benchmarks that take a positive integer. */
-const numericOptions = ['runs', 'minutes', 'clusters', 'replicas', 'rollouts', 'idle'] as const;
+const numericOptions = [
+  'runs',
+  'minutes',
+  'clusters',
+  'replicas',
+  'rollouts',
+  'idle',
+  'members',
+  'delay',
+  'parallel',
+] as const;
 
 /**
  * Parses an option's value as a positive integer. Returns one `[option, number]` entry, or none if the option is
@@ -148,6 +194,17 @@ function parseCountOption(option: string, word: string | undefined): [string, nu
   if (word === undefined) return [];
   if (!/^[1-9]\d*$/.test(word)) throw new Error(`--${option} needs a number from 1, not "${word}"`);
   return [[option, Number(word)]];
+}
+
+/** All benchmarks share one local cluster, and the profile would distort all figures but those of `starts`. */
+function parseProfile(word: string | undefined, names: readonly Benchmark[]): Pick<BenchOptions, 'profile'> {
+  if (word === undefined) {
+    if (names.includes('starts')) throw new Error('the benchmark starts needs --profile cloud');
+    return {};
+  }
+  if (!isProfile(word)) throw new Error(unknownProfileMessage(word));
+  if (names.join() !== 'starts') throw new Error('--profile needs --only starts, without another benchmark');
+  return { profile: word };
 }
 
 /** Parses the value of `--gigabytes`, which must be above 0. */

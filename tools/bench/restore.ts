@@ -1,4 +1,4 @@
-// The second part of the benchmark `snapshot`: a new cluster starts with a snapshot, by the operator and by hand.
+// A new cluster starts with a snapshot, by the operator and by hand: for the benchmarks `snapshot` and `restores`.
 import { randomBytes } from 'node:crypto';
 import { applyCluster, deleteCluster, waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { put } from '../../test/support/e2e/etcd.ts';
@@ -21,6 +21,11 @@ const sourceCluster = 'saved';
 /** The size of the database that the benchmark restores. */
 const databaseSizeMB = 300;
 
+export const titles = {
+  firstWrite: `restore of ${databaseSizeMB} MB, until the first write`,
+  voters: `restore of ${databaseSizeMB} MB, until three voters`,
+};
+
 /** The name of the EtcdSnapshot that the benchmark restores from. */
 const snapshotName = 'filled';
 
@@ -33,6 +38,24 @@ export async function measureRestore(
   runs: number,
   report: (line: string) => void,
 ): Promise<readonly ComparisonRow[]> {
+  return withSnapshot(env, report, async (trial, file) => {
+    const all = [];
+    for (let run = 0; run < runs; run += 1) {
+      for (const by of ['hand', 'operator'] as const) {
+        const { ms, firstWriteMs } = await restoreOnce(trial, by, file);
+        all.push({ by, title: titles.firstWrite, ms: firstWriteMs }, { by, title: titles.voters, ms });
+      }
+    }
+    return rowsOf(all);
+  });
+}
+
+/** Runs `measure` in a namespace that has the snapshot. */
+export function withSnapshot<T>(
+  env: LocalEnv,
+  report: (line: string) => void,
+  measure: (trial: LocalTrial, file: SnapshotFile) => Promise<T>,
+): Promise<T> {
   return inNamespace(env, namespace, report, async (scenarioRun) => {
     await createBackupClaim(scenarioRun);
     await applyCluster(scenarioRun, sourceCluster, { size: 1, storage: { size: '2Gi' } });
@@ -41,10 +64,7 @@ export async function measureRestore(
     await createSnapshot(scenarioRun, snapshotName, { clusterName: sourceCluster });
     const { uri = '' } = (await waitForSnapshot(scenarioRun, snapshotName)).status ?? {};
     const file = { path: uri.replace('pvc://backups/', ''), image: await imageReference('operator') };
-    const all = [];
-    for (let run = 0; run < runs; run += 1)
-      for (const by of ['hand', 'operator'] as const) all.push(...(await restoreOnce(scenarioRun, by, file)));
-    return rowsOf(all);
+    return measure(scenarioRun, file);
   });
 }
 
@@ -60,9 +80,9 @@ async function fill(run: LocalTrial): Promise<void> {
 /**
  * Times one restore into a new cluster, until its first write and until three voters serve. Then deletes that cluster.
  */
-async function restoreOnce(run: LocalTrial, by: Actor, file: SnapshotFile) {
+export async function restoreOnce(run: LocalTrial, by: Actor, file: SnapshotFile) {
   const act = { kind: 'restore', snapshotName, size: 3, file } as const;
-  const { ms, firstWriteMs = Number.NaN } = await runProbe(run.local, { namespace, by, act });
+  const { from, ms, firstWriteMs = Number.NaN } = await runProbe(run.local, { namespace, by, act });
   if (by === 'hand') {
     const members = namesOf(await memberPods(run, clusterName)).flatMap((name) => [
       `pod/${name}`,
@@ -82,11 +102,7 @@ async function restoreOnce(run: LocalTrial, by: Actor, file: SnapshotFile) {
     await deleteCluster(run, clusterName);
   }
   await waitUntilDeleted(run);
-  const title = `restore of ${databaseSizeMB} MB`;
-  return [
-    { by, title: `${title}, until the first write`, ms: firstWriteMs },
-    { by, title: `${title}, until three voters`, ms },
-  ];
+  return { from, ms, firstWriteMs };
 }
 
 /** Waits until the Pods and PVCs are gone. The next cluster has the same name, and would wait for them. */

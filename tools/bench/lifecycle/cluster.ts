@@ -21,6 +21,8 @@ import { tlsSecret, tlsSpec } from './tls.ts';
  */
 export interface LifecycleRun extends LocalTrial {
   readonly gigabytes: number;
+  /** How many members the step `restore` has. */
+  readonly members: number;
   readonly monitor: Monitor;
   readonly report: (line: string) => void;
 }

@@ -60,7 +60,9 @@ export class Monitor implements AsyncDisposable {
       result = `${this.#seconds()} s, ${await describe()}, longest fsync outside etcd ${formatLongest(syncs)}`;
     } finally {
       const peaks = [...this.#peakMiB].map(([name, size]) => `${name} ${size}`).join(', ');
-      this.#report(`${step}: ${result}, ${countOOMKills() - oomKills} OOM kills. Peak anonymous MiB: ${peaks}`);
+      const agents = [...this.#peakMiB].flatMap(([name, size]) => (name.endsWith('/node') ? [size] : []));
+      const memory = `Peak anonymous MiB: largest agent ${Math.max(0, ...agents)} of 256, ${peaks}`;
+      this.#report(`${step}: ${result}, ${countOOMKills() - oomKills} OOM kills. ${memory}`);
     }
   }
 

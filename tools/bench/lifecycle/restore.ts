@@ -6,7 +6,10 @@ import { getCluster } from '../../../test/support/e2e/etcdcluster.ts';
 import { etcdctl } from '../../../test/support/e2e/etcdctl.ts';
 import { assertInvariant } from '../../../test/support/e2e/failures.ts';
 import { expectAllWrites, volumeDestination as destination } from '../../../test/support/e2e/snapshots.ts';
-import { startWriter } from '../../../test/support/e2e/writer.ts';
+import { startWriter, type Writer } from '../../../test/support/e2e/writer.ts';
+import { formatPhases, longestOutage } from '../restores/figures.ts';
+import { formatTimeline } from '../restores/timeline.ts';
+import { watchTimeline } from '../restores/watch.ts';
 import {
   changeSpec,
   clusterName,
@@ -23,6 +26,7 @@ import {
  * restore that undoes that.
  */
 export async function restore(run: LifecycleRun): Promise<void> {
+  if (run.members > 1) await measureUnderWriter(run, 'members', () => changeSpec(run, { size: run.members }));
   await measureUnderWriter(run, 'record', async () => {
     await changeSpec(run, { backup: { destination, history: {} } });
     await untilRestorable(run, 1);
@@ -34,7 +38,7 @@ export async function restore(run: LifecycleRun): Promise<void> {
     await untilRestorable(run, deletedAt);
   };
   await run.monitor.measure('delete', deleteAndStore, describePause(writer));
-  await run.monitor.measure('restore', () => restoreTo(run, deletedAt - 1), describePause(writer));
+  await measureRestore(run, deletedAt - 1, writer);
   const kept = (await writer.stopUnverified()).filter(({ revision }) => revision < deletedAt);
   await expectAllWrites(run, clusterName, kept);
   await verify(run);
@@ -78,12 +82,16 @@ export function untilRestorable({ api, namespace, monitor }: LifecycleRun, revis
   });
 }
 
-/** Restores the benchmark's cluster in place to this revision, from its continuous backup. */
-async function restoreTo(run: LifecycleRun, revision: number): Promise<void> {
+/** Restores the cluster in place to this revision, from its continuous backup, and prints the timeline and the phases. */
+async function measureRestore(run: LifecycleRun, revision: number, writer: Writer): Promise<void> {
   const { clusterID } = (await getCluster(run, clusterName)).status ?? {};
   const location = { destination, cluster: { namespace: run.namespace, name: clusterName } };
-  await runOperation(run, 'Restore', {
-    clusterID,
-    restore: { source: 'Location', location, target: 'Revision', revision },
-  });
+  const fields = { clusterID, restore: { source: 'Location', location, target: 'Revision', revision } };
+  await using timeline = await watchTimeline(run);
+  const from = Date.now();
+  await run.monitor.measure('restore', () => runOperation(run, 'Restore', fields), describePause(writer));
+  const span = { from, to: Date.now() };
+  const outage = longestOutage(await writer.attempts(), from);
+  run.report(`restore, in ms:\n${formatTimeline(timeline.entries, span, { 'first write': outage.to })}`);
+  run.report(`\n${formatPhases(timeline.entries, from, outage)}\n`);
 }
