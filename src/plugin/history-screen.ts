@@ -3,6 +3,7 @@ import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import type { BackupStatus } from '../crd/schema/history.ts';
 import { maxListedSpans } from '../crd/helpers/listed-spans.ts';
 import { printableParagraphs } from '../values/printable.ts';
+import { describeBytes, wholeQuantity } from '../values/quantity.ts';
 import { formatTable } from '../values/table.ts';
 import { parseTimeMs } from '../values/time.ts';
 import { pluginCommandFor, clusterDisplayKey } from './command.ts';
@@ -47,14 +48,17 @@ function headlineOf({ from, interruptions = [], lateSpans = [] }: BackupStatus):
 function recoveryWindowRows(cluster: EtcdCluster, clock: LocalClock): string[][] {
   const { from, until, size = '0' } = cluster.status?.backup ?? {};
   if (from === undefined || until === undefined) return [];
+  const stored = describeSize(size);
   const when = (time: string): string => `${formatLocalAndUTC(parseTimeMs(time), clock)}, ${formatAgo(time, clock)}`;
   return [
     ['FROM', when(from)],
     ['UNTIL', when(until)],
     ...(isStillRecording(cluster, clock.now) ? [['', 'The status is up to a minute behind the store.']] : []),
-    ['SIZE', `${size} without the snapshots. Writes are kept for ${cluster.spec.backup?.history?.keep ?? ''}.`],
+    ['SIZE', `${stored} without the snapshots. Writes are kept for ${cluster.spec.backup?.history?.keep ?? ''}.`],
   ];
 }
+
+const describeSize = (quantity: string): string => describeBytes(wholeQuantity(quantity) ?? 0);
 
 /** The table rows of `kubectl etcdc history` about the last restore test of the continuous backup. */
 function restoreTestRows({ from, trial }: BackupStatus, clock: LocalClock): string[][] {

@@ -70,6 +70,10 @@ test('the example for a young history is inside of it', () => {
   expect(historyScreen(shopWith(young), clock)).toContain("NEW --at '2026-01-31 10:22:00 +01:00'");
 });
 
+test('a small history has a size with a unit', () => {
+  expect(historyScreen(shopWith({ ...backup, size: '532' }), clock)).toContain('532 bytes without');
+});
+
 test('a failed trial stands out, with its cause and with the last success', () => {
   const failure = { result: 'Failed', reason: 'SnapshotDamaged', message: 'A segment is damaged.' } as const;
   const trial = { ...failure, time: '2026-01-31T09:20:00Z', lastSuccessTime: '2026-01-30T09:00:00Z' };
