@@ -47,6 +47,8 @@ export interface AgentWait {
   readonly hasBegun: boolean;
   /** What is wrong, in the words of Kubernetes. Empty while the Pod starts as usual. */
   readonly words: string;
+  /** `words` only say that Kubernetes still provisions the Pod's ephemeral volume, as in each normal start. */
+  readonly isProvisioning?: true;
   /** The container of another tool that must end or be ready first. */
   readonly behind?: string;
   /** The hash of the settings that the Pod was made from. Empty for a Pod of an older operator. */
@@ -65,6 +67,7 @@ export function agentWaitOf(pod: Pod, steps: Steps): AgentWait | undefined {
     since: waitStartOf(pod, done.at(-1)),
     hasBegun: done.length > 0,
     words: whyUnscheduled(pod) ?? describeContainerProblem(other) ?? whyWaiting(next),
+    isProvisioning: awaitsEphemeralVolume(pod) || undefined,
     behind: other?.name,
     settings: settingsHashOf(pod),
   });
@@ -96,7 +99,8 @@ export const isStartOverdue = ({ since }: Pick<AgentWait, 'since'>, now: number)
 
 /** Why a waiting agent Pod does not start its next container. Empty during a normal start. */
 export function describeWaitProblem(wait: AgentWait, now: number): string {
-  if (wait.words !== '' || !isStartOverdue(wait, now)) return wait.words;
+  if (!isStartOverdue(wait, now)) return wait.isProvisioning === true ? '' : wait.words;
+  if (wait.words !== '') return wait.words;
   return wait.behind === undefined
     ? 'its volumes or its image are not ready'
     : `it waits for the container ${wait.behind}`;
@@ -137,6 +141,11 @@ function whyUnscheduled(pod: Pod): string | undefined {
   const scheduled = findPodCondition(pod, 'PodScheduled');
   return scheduled?.status === 'False' ? (scheduled.message ?? scheduled.reason ?? 'the Pod has no node') : undefined;
 }
+
+/** Whether the scheduler waits for the PVC of an ephemeral volume. Only its message tells. */
+const awaitsEphemeralVolume = (pod: Pod): boolean =>
+  pod.spec?.volumes?.some(({ ephemeral }) => ephemeral !== undefined) === true &&
+  /waiting for ephemeral volume controller|unbound immediate PersistentVolumeClaims/.test(whyUnscheduled(pod) ?? '');
 
 /** The kubelet's reason why a container does not start. Empty during a normal start. */
 function whyWaiting(status: Status | undefined): string {

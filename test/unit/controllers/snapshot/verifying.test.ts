@@ -107,6 +107,22 @@ describe('a stored snapshot', () => {
     expect([(await status())?.lastFailure, (await env.agents()).length]).toEqual([undefined, 1]);
   });
 
+  test.each([
+    'waiting for ephemeral volume controller to create the persistentvolumeclaim "first-data"',
+    'pod has unbound immediate PersistentVolumeClaims',
+  ])('reports a problem only after five minutes of: %s', async (cause) => {
+    const message = `0/3 nodes are available: ${cause}.`;
+    await env.setAgentStatus({ phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'False', message }] });
+    await operator.pass();
+    expect((await status())?.conditions?.[0]?.reason).toBe('VerifyingSnapshot');
+    env.now += 300_000;
+    await operator.pass();
+    expect((await status())?.lastFailure).toMatchObject({
+      reason: 'AgentNotStarted',
+      message: expect.stringContaining(cause),
+    });
+  });
+
   test('is restored again if the Pod fails for another reason', async () => {
     await env.agentsAnswer(failedAnswer('SnapshotInterrupted'));
     await operator.pass();
