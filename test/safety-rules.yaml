@@ -835,6 +835,8 @@ test/unit/agent/history/recovery-windows.test.ts:
 test/contract/history/history-overlap.test.ts:
   - after a clock that was ahead, new writes have the right time
   - a recorder that returns from a lost node hides no later write
+test/unit/agent/snapshot/recorder-start.test.ts:
+  - a base snapshot begins after its history
 test/unit/agent/history/segment.test.ts:
   - a segment that is changed, cut short or renamed is never replayed
   - a segment that skips a revision is never replayed

@@ -206,6 +206,9 @@ export const isCARotationHeld = ({ metadata }: KubeObject): boolean =>
 export const isDataMissing = ({ metadata }: KubeObject): boolean =>
   metadata?.annotations?.[annotations.dataMissing] !== undefined;
 
+/** Whether the operator has created the EtcdSnapshot as a base of a continuous backup. */
+export const isHistoryBase = ({ metadata }: KubeObject): boolean => metadata?.labels?.[labels.baseOf] !== undefined;
+
 /** The finalizer that keeps an EtcdCluster with `whenDeleted: Delete` until the operator has deleted its PVCs. */
 export const retentionFinalizer = `${group}/retention`;
 

@@ -73,6 +73,8 @@ export interface SnapshotTask {
   readonly startTime: string;
   /** RFC 3339: when the EtcdSnapshot began. What an earlier try has finished before that lacks writes. */
   readonly earliestTime: string;
+  /** The snapshot is to be a base of the continuous backup, so it begins after that. Earlier releases ignore this. */
+  readonly waitsForRecorder?: true;
 }
 
 /** The agent's task to find out what fills the database of one member, and what is written most. */
@@ -310,7 +312,7 @@ export interface SnapshotManifest {
   readonly snapshot: { readonly name: string; readonly uid: string };
   readonly cluster: ObjectName & { readonly id: string };
   readonly member: string;
-  /** RFC 3339, by the clock of the operator. */
+  /** RFC 3339, by the clock of the operator. Up to five minutes later for a base that has waited for the recorder. */
   readonly startTime: string;
   /** RFC 3339, by the clock of the agent. */
   readonly completionTime: string;

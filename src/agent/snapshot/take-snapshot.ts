@@ -16,6 +16,7 @@ import type { AgentAnswer, SnapshotManifest, SnapshotTask } from '../protocol/ta
 import { uploadDatabase, verifyObject, type UploadedObject, type TransferTools } from './transfer.ts';
 import { mixedRecipientsWarning, shortenRecipient } from '../protocol/snapshot-match.ts';
 import { findEarlierClusterID } from './earlier-cluster.ts';
+import { waitForRecorder } from './recorder-start.ts';
 
 /** The dependencies for taking a snapshot of an etcd member and uploading it to the store. */
 export interface SnapshotTools extends TransferTools, MemberTools {
@@ -32,12 +33,14 @@ export async function takeSnapshot(task: SnapshotTask, tools: SnapshotTools): Pr
   const names = snapshotObjectNames(task);
   const earlier = await reuseOrCleanEarlierAttempts(task, store);
   if (earlier.finished !== undefined) return successAnswer(earlier.finished, []);
+  const startTime = task.waitsForRecorder === true ? await waitForRecorder(task, tools) : task.startTime;
   const member = await checkMemberReady(tools, task);
   const first = await hashBeforeSnapshot(etcd, member);
   const { database, object } = await uploadDatabase(task, tools, member, names.data);
   const { warning, ...hash } = await hashMatchingSnapshot(etcd, member, first, database.contents);
   if (task.verify !== 'None') await verifyObject(object, tools);
-  const manifest = { ...buildManifest(task, member, database, object), ...hash, completionTime: rfc3339(now()) };
+  const times = { startTime, completionTime: rfc3339(now()) };
+  const manifest = { ...buildManifest(task, member, database, object), ...hash, ...times };
   await writeManifest(names.manifest, manifest, store);
   const found = { manifest, manifestName: names.manifest };
   const earlierClusterID = await findEarlierClusterID(found, store);
@@ -52,21 +55,20 @@ function successAnswer(found: FoundSnapshot, warnings: readonly (string | undefi
   return { ok: true, ...found, ...(warning === '' ? {} : { warning }) };
 }
 
-/** Builds the manifest of an uploaded snapshot, without its hash and completion time. */
+/** Builds the manifest of an uploaded snapshot, without its hash and times. */
 function buildManifest(
   task: SnapshotTask,
   { status }: ReadyMember,
   { contents, size, sha256 }: VerifiedDatabase,
   object: UploadedObject,
-): Omit<SnapshotManifest, 'completionTime' | 'hashKV'> {
-  const { snapshot, cluster, member, startTime, compression, recipients, verify } = task;
+): Omit<SnapshotManifest, 'startTime' | 'completionTime' | 'hashKV'> {
+  const { snapshot, cluster, member, compression, recipients, verify } = task;
   const { revision, compactRevision, storageVersion, contains } = contents;
   return {
     format: 1,
     snapshot: { name: snapshot.name, uid: snapshot.uid },
     cluster: { namespace: cluster.namespace, name: cluster.name, id: cluster.id },
     member: member.name,
-    startTime,
     etcdVersion: status.version,
     ...(storageVersion === undefined ? {} : { storageVersion }),
     revision: String(revision),

@@ -20,6 +20,7 @@ import {
   isUsableBaseSnapshot,
   snapshotTakenAt,
 } from '../shared/bases.ts';
+import { lastReportedBackup } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import {
   isAboutToBeReplaced,
@@ -63,13 +64,28 @@ export const baseInProgress = ({ bases }: ObservedHistory): EtcdSnapshot | undef
 export function isBaseDue(o: ObservedHistory): boolean {
   const { spec, status } = o.cluster;
   if (spec.backup?.history === undefined || spec.size === 0 || status?.clusterID === undefined) return false;
-  if (
-    isStandbyBeforeTakeover(o.cluster) ||
-    baseInProgress(o) !== undefined ||
-    o.others.some((other) => isUpcomingBase(o, other))
-  )
-    return false;
+  if (isStandbyBeforeTakeover(o.cluster) || baseInProgress(o) !== undefined) return false;
+  if (isFirstBaseDue(o)) return true;
+  if (o.others.some((other) => isUpcomingBase(o, other))) return false;
   return needsOf(o).some((need) => need.since <= o.now && !isBaseNeedMet(o, need));
+}
+
+/**
+ * Whether the first recorder of this etcd cluster starts, so that the Pod of its base can start beside it. That agent
+ * waits for the recorder; other snapshots do not, and so cannot serve. The recorder's Pod must exist: on a volume for
+ * one node, agents follow it.
+ */
+function isFirstBaseDue(o: ObservedHistory): boolean {
+  const { clusterID } = o.cluster.status ?? {};
+  const isNew = o.report === undefined ? lastReportedBackup(o).until === undefined : o.report.clusterID !== clusterID;
+  const pod = currentRecorderOf(o);
+  return (
+    isNew &&
+    pod !== undefined &&
+    !isAboutToBeReplaced(o, pod) &&
+    podAgeMs(pod, o.now) < podStartTimeoutMs &&
+    !o.bases.some(({ status }) => status?.clusterID === clusterID)
+  );
 }
 
 /**
@@ -102,10 +118,7 @@ function needsOf(o: ObservedHistory): readonly BaseNeed[] {
   ];
 }
 
-/**
- * Whether the first base must still wait for the recorder to start. Otherwise etcd can compact the writes between the
- * two.
- */
+/** Whether the recorder still gets time to say how old its newest base is. */
 function isRecorderStarting(o: ObservedHistory): boolean {
   if (stateForCurrentCluster(o)?.newestBase !== undefined) return false;
   const pod = currentRecorderOf(o);

@@ -3,7 +3,7 @@ import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { stallOf } from '../../crd/health.ts';
 import { natureOf } from '../../crd/reasons.ts';
-import { isDataMissing, labels } from '../../crd/labels.ts';
+import { isDataMissing, labels, isHistoryBase } from '../../crd/labels.ts';
 import { isMarkedForRediscovery, needsRediscovery } from '../../crd/helpers/origin.ts';
 import { expiredSnapshotNames, type RetentionCandidate } from '../../values/retention.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
@@ -84,14 +84,8 @@ export const lastFinishedSnapshot = (o: ObservedSchedule): EtcdSnapshot | undefi
   newestFirst(countedRuns(o).filter((snapshot) => isComplete(snapshot) || isFailed(snapshot)))[0];
 
 /**
- * Whether a history (continuous backup) took the EtcdSnapshot as its base.
- * A history takes one each day, and deletes it soon. Counting those would hide a schedule that fails.
- */
-const isHistoryBase = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?.[labels.baseOf] !== undefined;
-
-/**
  * The newest good snapshot of this very cluster, and the newest verified one. A deleted cluster with the same name had
- * other data.
+ * other data. The daily bases of a history do not count: they would hide a schedule that fails.
  */
 export function newestGoodSnapshots(o: ObservedSchedule) {
   const { cluster, schedule, snapshots, others } = o;

@@ -10,6 +10,7 @@ import { readHistoryEntries } from '../../../src/agent/history/reader.ts';
 import { chooseRestore } from '../../../src/agent/replay/choose.ts';
 import type { ReplayTarget } from '../../../src/agent/protocol/replay-task.ts';
 import { StoreError } from '../../../src/errors.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
 import { flattenBatches } from '../../support/builders/histories.ts';
 import { MemoryStore } from '../../support/fakes/memory-store.ts';
 import { Recording } from '../../support/environments/recording.ts';
@@ -108,6 +109,29 @@ test('a recorder whose bases are deleted asks for a later snapshot, and names no
   await recording.until(() => recording.state?.needsBaseSince !== undefined);
   expect(Date.parse(recording.state?.needsBaseSince ?? '')).toBeGreaterThanOrEqual(time);
   expect([before, recording.state?.storedSnapshots?.ids]).toEqual([[expect.any(String)], []]);
+});
+
+test('a snapshot whose agent starts before the recorder is its base', async () => {
+  await using recording = await Recording.open('3.6');
+  await recording.startMembers();
+  const startTime = rfc3339(Date.now() - 60_000);
+  const taking = recording.snapshot(recording.first, { startTime, earliestTime: startTime, waitsForRecorder: true });
+  await recording.put('before');
+  recording.record();
+  const manifest = await taking;
+  const last = await recording.put('after');
+  await recording.waitUntilStored();
+  await recording.until(() => recording.state?.newestBase?.manifest === manifest);
+  expect(await restored(recording, { target: 'Newest' })).toBe(last);
+});
+
+test('a new history asks for a base from its beginning on, so that one which is being taken counts', async () => {
+  await using recording = await Recording.open('3.6');
+  await recording.startMembers();
+  recording.record();
+  await recording.until(() => recording.state?.needsBaseSince !== undefined);
+  const [range] = await recording.recoveryWindows();
+  expect(Date.parse(recording.state?.needsBaseSince ?? '')).toBe(range?.part.begin);
 });
 
 test('a recorder that cannot read the manifests says so', async () => {

@@ -13,6 +13,7 @@ import { continuousRangesOf } from '../../../src/agent/history/continuous-ranges
 import { planRestore, type RecoveryTarget } from '../../../src/agent/history/restore-plan.ts';
 import { readClientIdentity, writeTemporaryIdentity } from '../../../src/agent/identity.ts';
 import { dataObjectName } from '../../../src/agent/protocol/names.ts';
+import type { SnapshotTask } from '../../../src/agent/protocol/task.ts';
 import { ReplayEtcd } from '../../../src/agent/replay/replay-etcd.ts';
 import { takeSnapshot } from '../../../src/agent/snapshot/take-snapshot.ts';
 import { MemberCall } from '../../../src/etcd/call.ts';
@@ -156,7 +157,7 @@ export class Recording implements AsyncDisposable {
     );
   }
 
-  async snapshot(at = this.first): Promise<string> {
+  async snapshot(at = this.first, changes: Partial<SnapshotTask> = {}): Promise<string> {
     const findIdentity = () => this.identity();
     const etcd = createEtcd({ findIdentity });
     const tls = at.secured === undefined ? {} : { tls: 'agent' };
@@ -169,6 +170,7 @@ export class Recording implements AsyncDisposable {
       member: { ...at, id, ...tls },
       compression: 'None' as const,
       startTime,
+      ...changes,
     };
     const tools = { ...snapshotToolsWith(this.store), etcd, openSnapshot: snapshotOpener(findIdentity), now: Date.now };
     const answer = await takeSnapshot(task, tools).finally(() => etcd.close());

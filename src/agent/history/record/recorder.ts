@@ -84,7 +84,7 @@ export class Recorder {
   #batcher: SegmentBatcher | undefined;
   /** The store has all writes before this time. */
   #completeTime = 0;
-  /** When this recorder found that the newest writes have no base. */
+  /** When this recorder found that the newest writes have no base. 0 in a new history: its base can have begun. */
   #baseMissingSince: number | undefined;
   /** As of the last report. */
   #hasBase = false;
@@ -118,6 +118,7 @@ export class Recorder {
       const stopped = rejectOnAbort(stopping).catch(() => undefined);
       const last = await Promise.race([starting, stopped]);
       if (stopping.aborted) return;
+      if (last === undefined) this.#baseMissingSince = 0;
       const position = last && this.#resumeGeneration(last.part, last.end);
       const overdue = stopped.then(() => delay(finalPollTimeoutMs, undefined, { signal: this.#ended.signal }));
       const guarding = this.#takeoverGuard.run(this.#source(), this.#errors);
@@ -246,7 +247,7 @@ export class Recorder {
     return withoutUndefined<HistoryState>({
       time: formatTimeWithMs(Date.now()),
       ...stored,
-      needsBaseSince: this.#needsBaseSince(stored.needsBaseSince),
+      needsBaseSince: this.#needsBaseSince(stored),
       storedSnapshots,
       completeTime:
         listing === undefined || this.#completeTime === 0 ? undefined : formatTimeWithMs(this.#completeTime),
@@ -259,9 +260,10 @@ export class Recorder {
    * The time after which a new base must begin. The snapshots so far are gone, or of no use. So the operator must not
    * wait for this recorder to find one.
    */
-  #needsBaseSince(earliest: string | undefined): string | undefined {
+  #needsBaseSince({ needsBaseSince: earliest, newestBase }: Partial<HistoryState>): string | undefined {
     const now = Date.now();
-    this.#baseMissingSince = earliest === undefined ? undefined : Math.min(this.#baseMissingSince ?? now, now);
+    if (newestBase !== undefined) this.#baseMissingSince = undefined;
+    if (earliest !== undefined) this.#baseMissingSince = Math.min(this.#baseMissingSince ?? now, now);
     return earliest && formatTimeWithMs(Math.max(parseTimeMs(earliest), this.#baseMissingSince ?? 0));
   }
 

@@ -5,6 +5,7 @@ import { matchesSnapshotSettings } from '../../../agent/protocol/snapshot-match.
 import { earlierBackupsWarning, hasRestoredData } from '../../../crd/helpers/from-backup.ts';
 import { isStandbyBeforeTakeover } from '../../../crd/helpers/standby-takeover.ts';
 import { isAbandonedVersionSnapshot } from '../../../crd/helpers/version-snapshot.ts';
+import { isHistoryBase } from '../../../crd/labels.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { reasons } from '../../../crd/reasons.ts';
@@ -219,6 +220,7 @@ function taskOf(
     ...how,
     startTime: rfc3339(o.now),
     earliestTime: rfc3339(startedAt(o.snapshot, o.now)),
+    ...(isHistoryBase(o.snapshot) ? { waitsForRecorder: true } : {}),
   };
 }
 

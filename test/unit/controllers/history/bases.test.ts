@@ -1,7 +1,8 @@
 // The snapshots that the operator takes for a history, and deletes again.
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
-import { labels } from '../../../../src/crd/labels.ts';
+import { labels, snapshotAppName } from '../../../../src/crd/labels.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import {
   at,
@@ -16,7 +17,7 @@ import {
   type HistoryTestEnv,
   type RecorderReport,
 } from '../../../support/loop/history.ts';
-import { destination, SnapshotControllerHarness } from '../../../support/loop/snapshots.ts';
+import { destination, SnapshotControllerHarness, taskOf } from '../../../support/loop/snapshots.ts';
 
 const count = async (env: HistoryTestEnv): Promise<number> => (await env.bases()).length;
 
@@ -26,15 +27,82 @@ const replaying = (env: HistoryTestEnv, transactions: number, bytes = 1): Record
 
 const asking = (since: number): RecorderReport => ({ needsBaseSince: rfc3339(since), newestBase: undefined });
 
-test('the first base follows the start of the recorder', async () => {
-  const { env, histories } = await historyJustEnabled();
-  await histories.pass();
-  await histories.pass();
-  expect(await count(env)).toBe(0);
-  await env.recorderReports({ ...asking(env.now), from: undefined, until: undefined });
-  await histories.pass();
-  expect(await env.bases()).toMatchObject([{ spec: { clusterName: 'shop', deletionPolicy: 'Delete' } }]);
-  expect((await env.bases())[0]?.metadata?.ownerReferences).toBeUndefined();
+describe('the first base', () => {
+  test('starts while the recorder starts, and is the only one', async () => {
+    const { env, histories } = await historyJustEnabled();
+    await histories.pass();
+    expect(await count(env)).toBe(0);
+    await histories.pass();
+    expect(await env.bases()).toMatchObject([{ spec: { clusterName: 'shop', deletionPolicy: 'Delete' } }]);
+    expect((await env.bases())[0]?.metadata?.ownerReferences).toBeUndefined();
+    env.now += minute;
+    await env.completeSnapshots({ startTime: rfc3339(env.now) });
+    await histories.pass();
+    await env.recorderReports({ ...asking(env.now), from: undefined, until: undefined });
+    await histories.pass();
+    expect(await count(env)).toBe(1);
+  });
+
+  test('gets a successor at once if an agent of an earlier release has not waited for the recorder', async () => {
+    const { env, histories } = await historyJustEnabled();
+    await histories.pass();
+    await histories.pass();
+    env.now += minute;
+    await env.completeSnapshots();
+    await env.recorderReports({ ...asking(env.now), from: undefined, until: undefined });
+    await histories.pass();
+    expect(await count(env)).toBe(2);
+  });
+
+  test.each([
+    ['is complete', {}],
+    ['runs', { result: null, incompleteLocation: { destination, manifest: 'prod/shop/a' } }],
+  ])('does not wait for a snapshot that began before the recorder, and %s', async (_, status) => {
+    const { env, histories } = await historyJustEnabled();
+    await env.create();
+    await env.completeSnapshots(status);
+    await histories.pass();
+    await histories.pass();
+    expect(await count(env)).toBe(1);
+  });
+
+  test('after a restore starts with the new recorder, and not beside the old one', async () => {
+    const { env, histories } = await historyRecording();
+    env.now += hour;
+    await env.patchClusterStatus({ clusterID: 'beef' });
+    await histories.pass();
+    await env.setRecorderStatus({});
+    await histories.pass();
+    expect(await count(env)).toBe(0);
+    await histories.pass();
+    expect(await count(env)).toBe(1);
+  });
+
+  test('is not taken again when a new operator replaces the recorder', async () => {
+    const { env } = await historyRecording();
+    const histories = new HistoryControllerHarness(env);
+    env.now += hour;
+    env.others.remove(podKind, { ...at, name: 'shop-recorder' });
+    await histories.pass();
+    await histories.pass();
+    expect([await count(env), (await env.recorders()).length]).toEqual([0, 1]);
+  });
+
+  test('has an agent that waits for the recorder, unlike other snapshots', async () => {
+    const { env, histories } = await historyJustEnabled();
+    await histories.pass();
+    await histories.pass();
+    await env.create();
+    const snapshots = new SnapshotControllerHarness(env);
+    await snapshots.pass();
+    await snapshots.pass();
+    const { items } = await env.others.list(podKind, { labels: { [labels.name]: snapshotAppName } });
+    const tasks = items.map((pod) => Object(taskOf(pod)));
+    expect(Object.fromEntries(tasks.map((task) => [task.snapshot.name.slice(0, 9), task.waitsForRecorder]))).toEqual({
+      'shop-base': true,
+      first: undefined,
+    });
+  });
 });
 
 test.each<[string, number, (env: HistoryTestEnv) => RecorderReport, number]>([
@@ -95,15 +163,6 @@ test('a snapshot follows at once when a member had other data', async () => {
   env.now += hour;
   await histories.pass();
   expect(await count(env)).toBe(1);
-});
-
-test('after a restore, the first base waits for the new recorder', async () => {
-  const { env, histories } = await historyRecording();
-  const before = await count(env);
-  env.now += hour;
-  await env.patchClusterStatus({ clusterID: 'beef' });
-  await histories.pass();
-  expect(await count(env)).toBe(before);
 });
 
 test('a recorder that never starts leaves a snapshot for each day', async () => {
