@@ -22,6 +22,7 @@ const shared = {
 
 export const settings = {
   maxWorkers: 2,
+  testSequencer: '<rootDir>/test/support/sequencer.mjs',
   // For isolated files. No time fails a test: this only ends a test that hangs, also on a slow machine.
   testTimeout: 300_000,
   workerIdleMemoryLimit: '512MB',
