@@ -22,6 +22,7 @@ import {
   operationOf,
   OperationControllerHarness,
 } from '../../../support/loop/operations.ts';
+import { sampleOf } from '../../../support/sampling.ts';
 
 const isAgent = ({ metadata }: Pod): boolean => metadata?.labels?.['app.kubernetes.io/name'] === 'etcd-check';
 
@@ -142,14 +143,18 @@ test('the result is one sentence, and the operation is complete only when no key
   await tested.expectClean();
 });
 
+function* countFromOne(): Generator<number> {
+  for (let count = 1; ; count += 1) yield count;
+}
+
 test.each(['before', 'after'] as const)(
   'each fault happens once, wherever the operator is killed %s a write',
   async (when) => {
-    for (let [write, isStopped] = [1, true]; isStopped; write += 1) {
+    for (const write of sampleOf(countFromOne())) {
       const tested = await Tested.asked({ faults: ['StopLeader', 'KillLeader'] });
       tested.restart(stopAtWrite(write, when));
       await tested.untilEnd();
-      ({ isStopped } = tested);
+      const { isStopped } = tested;
       tested.restart();
       await tested.untilEnd();
       expect((await tested.status())?.check).toMatchObject({
@@ -158,6 +163,7 @@ test.each(['before', 'after'] as const)(
       });
       expect(tested.evicted).toHaveLength(2);
       await tested.expectClean();
+      if (!isStopped) break;
     }
   },
   600_000,
