@@ -46,8 +46,9 @@ Examples
     summary: 'check, contract tests with real servers, end-to-end tests on a local cluster',
     text: `Usage: npm test [-- OPTIONS]
 
-Runs \`npm run check\`. The contract tests follow, with real etcd and a real kube-apiserver.
-Last are the end-to-end tests, on a local three-node Kubernetes.
+Runs \`npm run check\`, and builds missing programs meanwhile. The contract tests follow, with real
+etcd and a real kube-apiserver. Last are the end-to-end tests, on a local three-node Kubernetes.
+The unit tests of the controllers go on beside them, with the lowest priority.
 Contract and end-to-end tests have a level: core (the default), extended or full.
 The command asks for and builds only what the chosen tests need. Without root, Linux or Go, it runs
 what it can, and ends by naming what it has skipped. With CI=true, that is a failure.

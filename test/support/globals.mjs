@@ -1,5 +1,6 @@
 // For tests that Jest does not load itself: they can import `@jest/globals`, and a test that hangs ends.
 import { registerHooks } from 'node:module';
+import { performance } from 'node:perf_hooks';
 
 const names = 'afterAll, afterEach, beforeAll, beforeEach, describe, expect, jest, test';
 const url = `data:text/javascript,export const { ${names} } = globalThis;`;
@@ -11,8 +12,11 @@ registerHooks({
 
 /** No time fails a test. Nothing takes so long, also on a slow machine. */
 const hangingMs = 600_000;
-/** Tests can set the other clocks. */
-const now = () => process.uptime() * 1000;
+/** The time that this process has worked or been idle. It stands still while others keep it from the CPU. */
+function now() {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000 + performance.nodeTiming.idleTime;
+}
 let running = { name: '', since: now() };
 
 setInterval(() => {

@@ -1,11 +1,11 @@
-// The program behind `npm test`: check, contract tests, end-to-end tests; every stage, also after one that failed.
+// The program behind `npm test`: checks and builds, contract tests, end-to-end tests; also after a test has failed.
 import { globSync } from 'node:fs';
 import { errorMessage } from '../../src/errors.ts';
 import { ensurePrograms } from '../build/binaries.ts';
 import { buildNames, checkout } from '../build/catalog.mjs';
 import { hasPrebuilt } from '../build/conda.mjs';
 import { availableKubernetes, chosenKubernetes, minorOf } from '../build/kubernetes.mjs';
-import { kubernetesRecipe, needsGo, recipeOf } from '../build/recipe.mjs';
+import { kubernetesRecipe, needsGo, recipeOf, type Recipe } from '../build/recipe.mjs';
 import { checkMachine, machineCapabilities } from '../preflight/machine.mjs';
 import { orRefuse, Refusal } from '../preflight/refusal.mjs';
 import { checkSteps } from '../testing/check.ts';
@@ -16,7 +16,8 @@ import { runMutants } from '../testing/mutants.ts';
 import { parseTestOptions, rerunCommand, type TestOptions } from '../testing/options.ts';
 import { runJest } from '../testing/programs.ts';
 import { formatSkipped, type Capabilities, type SkippedTest } from '../testing/requirements.ts';
-import { runSteps, type Step, type Steps } from '../testing/stage.ts';
+import { schedule } from '../testing/schedule.ts';
+import { runSteps, type Step, type StepResult, type Steps } from '../testing/stage.ts';
 import { formatSummary } from '../testing/tally.ts';
 import { testID } from '../testing/test-list.ts';
 
@@ -49,10 +50,7 @@ function capabilities(): Capabilities {
   return { ...machineCapabilities(), micromamba: hasPrebuilt(), compiled };
 }
 
-/**
- * Selects the tests, and installs or builds what they need before any of them waits with a deadline. Resolves to the
- * steps and the skipped tests.
- */
+/** Selects the tests, and installs the Debian packages that they need. Resolves to the steps and the skipped tests. */
 async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: readonly SkippedTest[] }> {
   const machine = capabilities();
   const choice = selectTests(options, await contractTests(), machine);
@@ -67,10 +65,6 @@ async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: r
   const kubectl = options.existing !== undefined && choice.scenarios.length > 0;
   const installDebianPackages = checkMachine({ localCluster: choice.localCluster, kubectl, recipes }, 'test');
   installDebianPackages();
-  await ensurePrograms(recipes, printLine);
-  // A scenario that lacks something fails later by itself, and all other tests still run.
-  for (const scenario of choice.scenarios)
-    await scenario.prepare?.(printLine).catch((error) => printLine(String(error)));
   for (const name of choice.notRun) printLine(`not run: ${name} (needs the nodes of a local cluster)`);
   const skippedVersions = wanted
     .filter((version) => !others.includes(version))
@@ -78,19 +72,31 @@ async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: r
       name: `contract tests with Kubernetes ${version}`,
       reason: machine.micromamba ? 'needs Go' : 'needs micromamba, on x86-64',
     }));
-  return { steps: buildSteps(options, choice, others), skipped: [...choice.skipped, ...skippedVersions] };
+  return { steps: stepsOf(options, choice, others, recipes), skipped: [...choice.skipped, ...skippedVersions] };
 }
 
-/** The steps of `npm test` for the selected tests, in order: checks, mutants, contract tests, end-to-end tests. */
-function buildSteps(options: TestOptions, choice: TestSelection, others: readonly string[]): Steps {
+/** Builds what the tests need, before any of them waits with a deadline. */
+async function build(recipes: readonly Recipe[], { scenarios }: TestSelection): Promise<StepResult> {
+  await ensurePrograms(recipes, printLine);
+  // A scenario that lacks something fails later by itself, and all other tests still run.
+  for (const scenario of scenarios) await scenario.prepare?.(printLine).catch((error) => printLine(String(error)));
+  return { passed: 0, failed: 0, details: '' };
+}
+
+function stepsOf(
+  options: TestOptions,
+  choice: TestSelection,
+  others: readonly string[],
+  recipes: readonly Recipe[],
+): Steps {
   const mutants: Step = { name: 'mutants', run: () => runMutants({}, printLine) };
   const isChosen = ({ name }: Step) => choice.steps.includes(name);
-  const checks = [...checkSteps(false), mutants].map((group) => [group].flat().filter(isChosen));
   const named = jestSteps('files', unitTestsWith(options.only ?? []), (file) => file);
-  // Nothing runs beside the scenarios: they check deadlines, and two local clusters keep two cores busy.
   const tests = choice.scenarios.map(({ name }) => testID('e2e', name));
   const e2e = tests.length === 0 ? [] : [{ name: 'e2e', tests, run: () => runE2e(options, choice, printLine) }];
-  return [...checks, named, contractSteps(choice, others), e2e];
+  const checks = checkSteps(false).flat().filter(isChosen);
+  const later = [[mutants].filter(isChosen), named, contractSteps(choice, others), e2e];
+  return schedule({ checks, build: () => build(recipes, choice), later }, options);
 }
 
 /**
@@ -120,7 +126,7 @@ function jestSteps(
   env: NodeJS.ProcessEnv = {},
 ): Step[] {
   const run = async () => {
-    const { rerun = [], ...result } = await runJest(files, ['--maxWorkers=3', '--runTestsByPath'], env);
+    const { rerun = [], ...result } = await runJest(files, { args: ['--maxWorkers=3', '--runTestsByPath'], env });
     return { ...result, rerun: rerun.map(idOf) };
   };
   return files.length === 0 ? [] : [{ name, run, tests: files.map(idOf) }];

@@ -3,8 +3,9 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { checkout } from '../build/catalog.mjs';
 import { generatedFiles } from '../generate/crds.ts';
-import { runJest, runProgram } from './programs.ts';
+import { runJest, runProgram, type JestOptions } from './programs.ts';
 import type { Step, StepResult, Steps } from './stage.ts';
+import { unitTestPatterns } from './unit.ts';
 
 /** The advice that is printed when formatting or generated files are out of date. */
 const rewriteHint = 'To rewrite what can be: npm run check -- --write';
@@ -19,22 +20,30 @@ export function checkSteps(write: boolean): Steps {
     { name: 'format', run: () => runProgram('prettier/bin/prettier.cjs', [...prettierArgs(write), '.'], rewriteHint) },
     { name: 'lint', run: () => runProgram('oxlint/bin/oxlint', ['--deny-warnings'], 'No comment may silence a rule.') },
     { name: 'types', run: () => runProgram('typescript/bin/tsc', tscArgs, '') },
-    { name: 'unit', run: () => runUnit(write) },
+    { name: 'unit', run: () => runJest(unitTestPatterns().unit, jestOptions(write)) },
+    {
+      name: 'controllers',
+      background: true,
+      run: () => runJest(unitTestPatterns().controllers, { ...jestOptions(write), lowPriority: true }),
+    },
   ];
   return write ? [generated, ...others] : [generated, others];
 }
 
-/**
- * Runs the unit and simulation tests. With `write`, it updates snapshots and the golden files in test/fixtures, which
- * only a test run can produce.
- */
-function runUnit(write: boolean): Promise<StepResult> {
-  const tests = ['test/unit/', 'test/simulation/'];
-  return write ? runJest(tests, ['--updateSnapshot'], { UPDATE_GOLDEN: '1' }) : runJest(tests, ['--ci']);
-}
+/** With `write`, Jest updates snapshots and the golden files in test/fixtures, which only a test run can produce. */
+const jestOptions = (write: boolean): JestOptions =>
+  write ? { args: ['--updateSnapshot'], env: { UPDATE_GOLDEN: '1' } } : { args: ['--ci'] };
 
-/** The arguments of tsc for an incremental type check: only what has changed is checked again. */
-const tscArgs = ['--project', '.', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/types.tsbuildinfo'];
+/** Only what has changed is checked again. One checker, because each further one resolves the same types again. */
+const tscArgs = [
+  '--project',
+  '.',
+  '--checkers',
+  '1',
+  '--incremental',
+  '--tsBuildInfoFile',
+  'node_modules/.cache/types.tsbuildinfo',
+];
 
 /** The arguments of Prettier to check the formatting, or with `write` to fix it. */
 function prettierArgs(write: boolean): readonly string[] {

@@ -1,4 +1,5 @@
 // A stage of a run with a name and a wall time, so that every line of `npm run check` and `npm test` looks alike.
+import { Refusal } from '../preflight/refusal.mjs';
 import { oneFailure, sum, type TestCount } from './tally.ts';
 import { testID } from './test-list.ts';
 
@@ -10,7 +11,13 @@ export interface Step {
   readonly tests?: readonly string[];
   /** Steps with the same value never run at the same time. */
   readonly concurrencyGroup?: string;
+  /** Later steps start without waiting for it. */
+  readonly background?: boolean;
+  /** If it fails, later steps do not start. */
+  readonly required?: boolean;
 }
+
+export const testsOf = ({ name, tests = [testID('step', name)] }: Step): readonly string[] => tests;
 
 /** The result of a check or test step: the numbers passed and failed, and details of the failures. */
 export interface StepResult extends TestCount {
@@ -24,12 +31,20 @@ export interface StepResult extends TestCount {
 export type Steps = readonly (Step | readonly Step[])[];
 
 /**
- * Runs steps one after another, also after one that failed; a step that throws has failed. Tells each one's time, and
- * all again at the end.
+ * Runs steps one after another, also after one that failed, unless that one is required. A step that throws has failed.
+ * Tells each one's time, and all again at the end.
  */
 export async function runSteps(steps: Steps, log: (line: string) => void): Promise<TestCount & { rerun: string[] }> {
   const results: ReportedResult[] = [];
-  for (const group of steps) results.push(...(await runConcurrently([group].flat(), log)));
+  const inBackground: Promise<ReportedResult>[] = [];
+  for (const group of steps) {
+    const all = [group].flat();
+    inBackground.push(...all.filter(({ background }) => background).map((step) => runStep(step, log)));
+    const awaited = all.filter(({ background }) => !background);
+    results.push(...(await runConcurrently(awaited, log)));
+    if (results.some(({ endsRun }) => endsRun)) break;
+  }
+  results.push(...(await Promise.all(inBackground)));
   // What matters has scrolled away by now.
   log(['', ...results.map(({ summary }) => summary)].join('\n'));
   return { ...sum(results), rerun: results.flatMap(({ rerun = [] }) => rerun) };
@@ -38,6 +53,7 @@ export async function runSteps(steps: Steps, log: (line: string) => void): Promi
 /** The result of a check or test step, with the summary that was printed for it. */
 interface ReportedResult extends StepResult {
   readonly summary: string;
+  readonly endsRun: boolean;
 }
 
 /** Runs steps side by side, and those of one concurrency group in their order. */
@@ -52,18 +68,21 @@ async function runConcurrently(steps: readonly Step[], log: (line: string) => vo
 }
 
 /** Runs one check or test step, and prints its result and duration. An exception counts as one failure. */
-async function runStep(
-  { name, run, tests = [testID('step', name)] }: Step,
-  log: (line: string) => void,
-): Promise<ReportedResult> {
+async function runStep(step: Step, log: (line: string) => void): Promise<ReportedResult> {
+  const { name, run, required = false } = step;
   const startedAt = performance.now();
   const result: StepResult = await run().catch((error: unknown) => ({ ...oneFailure, details: formatError(error) }));
   const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
-  const line = `${result.failed === 0 ? 'ok    ' : 'FAILED'} ${name.padEnd(10)} ${seconds.padStart(6)} s`;
+  const line = `${result.failed === 0 ? 'ok    ' : 'FAILED'} ${name.padEnd(11)} ${seconds.padStart(6)} s`;
   const summary = result.details === '' ? line : `${line}\n${indent(result.details)}`;
   log(summary);
   const { failed, rerun = [] } = result;
-  return { ...result, summary, rerun: failed > 0 && rerun.length === 0 ? tests : rerun };
+  return {
+    ...result,
+    summary,
+    endsRun: required && failed > 0,
+    rerun: failed > 0 && rerun.length === 0 ? testsOf(step) : rerun,
+  };
 }
 
 /** Indents each line of a text, to align it below a step's name in the test output. */
@@ -71,7 +90,8 @@ export function indent(text: string): string {
   return text.replace(/^/gm, '       ').trimEnd();
 }
 
-/** The stack trace of an error, or else its message or text. */
+/** The stack trace of an error, or else its message or text. A refusal needs no stack trace. */
 function formatError(error: unknown): string {
+  if (error instanceof Refusal) return error.message;
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

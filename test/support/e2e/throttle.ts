@@ -62,14 +62,28 @@ export const createStaggeredThrottle = (): AcquireSlot =>
 async function hasIdleTime(): Promise<boolean> {
   const before = processorTimes();
   await sleep(idleSampleMs);
-  const after = processorTimes();
-  return after.idle - before.idle >= minIdleFraction * (after.all - before.all);
+  return wasIdleEnough(before, processorTimes());
 }
 
-/** The idle time and the total time of all CPUs so far, in milliseconds. */
-export function processorTimes(): { idle: number; all: number } {
+/** The time of processes with a low priority counts as idle, because a scenario would get it. */
+export const wasIdleEnough = (before: ProcessorTimes, after: ProcessorTimes): boolean =>
+  after.idle - before.idle + (after.nice - before.nice) >= minIdleFraction * (after.all - before.all);
+
+/** The times of all CPUs so far, in milliseconds. */
+interface ProcessorTimes {
+  readonly idle: number;
+  /** Used by processes with a low priority. */
+  readonly nice: number;
+  readonly all: number;
+}
+
+export function processorTimes(): ProcessorTimes {
   const times = cpus().map(({ times }) => times);
-  return { idle: sum(times.map(({ idle }) => idle)), all: sum(times.flatMap((one) => Object.values(one))) };
+  return {
+    idle: sum(times.map(({ idle }) => idle)),
+    nice: sum(times.map(({ nice }) => nice)),
+    all: sum(times.flatMap((one) => Object.values(one))),
+  };
 }
 
 const sum = (figures: readonly number[]): number => figures.reduce((a, b) => a + b, 0);

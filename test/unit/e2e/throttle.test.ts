@@ -1,6 +1,6 @@
 // When a scenario can begin beside others.
 import { expect, test } from '@jest/globals';
-import { createThrottle } from '../../support/e2e/throttle.ts';
+import { createThrottle, wasIdleEnough } from '../../support/e2e/throttle.ts';
 
 test('two begin at once, the next one when there is room', async () => {
   const room = [false, false, true];
@@ -55,4 +55,14 @@ test.each([
   expect(samples).toBe(1);
   await turn(next);
   expect(samples).toBe(4);
+});
+
+test.each([
+  [{ idle: 250, nice: 0 }, true],
+  [{ idle: 0, nice: 250 }, true],
+  [{ idle: 100, nice: 100 }, false],
+])('a second with the times %j leaves room: %s', (times, expected) => {
+  const before = { idle: 5000, nice: 5000, all: 20_000 };
+  const after = { idle: 5000 + times.idle, nice: 5000 + times.nice, all: 21_000 };
+  expect(wasIdleEnough(before, after)).toBe(expected);
 });

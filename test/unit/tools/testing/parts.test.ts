@@ -24,7 +24,7 @@ const shardsOf = (count: number) => Array.from({ length: count }, (_, at) => ['-
 
 test('--all has each step, scenario and contract test', () => {
   expect(select(['--all'])).toMatchObject({
-    steps: ['generated', 'format', 'lint', 'types', 'unit', 'mutants'],
+    steps: ['generated', 'format', 'lint', 'types', 'unit', 'controllers', 'mutants'],
     scenarios,
     files: contract.map(({ file }) => file),
     repeats: Array.from({ length: 5 }, () => ({
@@ -40,7 +40,9 @@ test.each([1, 2, 7, 8, 40, 500])('%i shards together have each test of --all exa
 test('eight shards have equally many scenarios, and at most one of the longest steps', () => {
   for (const { steps, repeats, scenarios: own } of shardsOf(8).map(select)) {
     expect(Math.abs(own.length - scenarios.length / 8)).toBeLessThan(1);
-    expect(repeats.length + steps.filter((name) => ['unit', 'mutants'].includes(name)).length).toBeLessThan(2);
+    expect(
+      repeats.length + steps.filter((name) => ['unit', 'controllers', 'mutants'].includes(name)).length,
+    ).toBeLessThan(2);
   }
 });
 

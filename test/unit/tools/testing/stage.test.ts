@@ -1,6 +1,7 @@
 // Steps of a run: all are run, counted and told.
 import { expect, test } from '@jest/globals';
-import { runSteps } from '../../../../tools/testing/stage.ts';
+import { Refusal } from '../../../../tools/preflight/refusal.mjs';
+import { runSteps, type StepResult } from '../../../../tools/testing/stage.ts';
 
 test('a step that throws has failed, and those after it run all the same', async () => {
   const lines: string[] = [];
@@ -72,4 +73,33 @@ test.each([
 ])('a step with %i failures that names %j is repeated as %j', async (failed, rerun, expected) => {
   const run = () => Promise.resolve({ passed: 1, failed, details: '', rerun });
   expect((await runSteps([{ name: 'files', tests: ['a', 'b'], run }], () => undefined)).rerun).toEqual(expected);
+});
+
+test('later steps start while one in the background runs, and the run counts its failure', async () => {
+  const { promise, resolve } = Promise.withResolvers<StepResult>();
+  const release = () => {
+    setImmediate(resolve, { passed: 0, failed: 1, details: '' });
+    return Promise.resolve({ passed: 1, failed: 0, details: '' });
+  };
+  const steps = [
+    { name: 'slow', background: true, run: () => promise },
+    { name: 'later', run: release },
+  ];
+  expect(await runSteps(steps, () => undefined)).toEqual({ passed: 1, failed: 1, rerun: ['step:slow'] });
+});
+
+test.each([
+  [0, 3],
+  [1, 2],
+])('if a required step has %i failures, %i of three other steps run', async (failed, passed) => {
+  const run = () => Promise.resolve({ passed: 1, failed: 0, details: '' });
+  const builds = { name: 'builds', required: true, run: () => Promise.resolve({ passed: 0, failed, details: '' }) };
+  const steps = [[builds, { name: 'beside', run }, { name: 'slow', background: true, run }], { name: 'later', run }];
+  expect(await runSteps(steps, () => undefined)).toMatchObject({ passed, failed });
+});
+
+test('a refusal is told without a stack trace', async () => {
+  const lines: string[] = [];
+  await runSteps([{ name: 'builds', run: () => Promise.reject(new Refusal('no Go')) }], (line) => lines.push(line));
+  expect(lines[0]).toMatch(/ s\n +no Go$/);
 });
