@@ -1,7 +1,7 @@
 /**
  * The EtcdOperations CheckPerformance and AnalyzeUsage on a real kube-apiserver.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';

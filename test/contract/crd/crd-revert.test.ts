@@ -1,7 +1,7 @@
 /**
  * Server-side apply can empty each map, object and list again, as `helm rollback` and a revert in Git need it.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';

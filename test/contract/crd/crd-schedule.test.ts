@@ -2,7 +2,7 @@
  * The CRD of schedules on a real kube-apiserver: what is taken, with which defaults, and what is refused with which
  * sentence.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';

@@ -1,7 +1,7 @@
 /**
  * `etcd.tracing` on a real kube-apiserver.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';

@@ -1,7 +1,7 @@
 /**
  * What the real kubectl and a real kube-apiserver leave of an EtcdSnapshot that is exported and applied again.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  */
 import { execFileSync } from 'node:child_process';

@@ -2,7 +2,7 @@
  * Labels of all objects, on a real kube-apiserver with a policy that requires a label: every object passes from the
  * start, and existing objects follow the spec. The Service of a member loses what another client set on it.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';

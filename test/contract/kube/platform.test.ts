@@ -2,7 +2,7 @@
  * A real kube-apiserver keeps `pod.securityProfile` of `kubectl apply`, and accepts each kind of Pod with it under the
  * level restricted.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  */
 import { execFileSync } from 'node:child_process';
