@@ -44,7 +44,7 @@ test/unit/agent/snapshot/take-snapshot.test.ts:
   - a snapshot that begins again has all writes from before
 test/contract/etcd/etcd-given.test.ts:
   - an open connection does not hide that new ones are refused
-test/unit/controllers/cluster/rules/sidecars.test.ts:
+test/unit/controllers/cluster/rules/rollout/sidecars.test.ts:
   - a sidecar that crashes at its start stops at one member
   - the only member stays while the sidecar of its successor fails
   - a sidecar gets no data, no key of ours and no privileges
@@ -120,10 +120,10 @@ test/unit/controllers/cluster/loop/lockout.test.ts:
   - restored data lets the operator in, whatever users it has
   - no Service sends clients without a certificate to a member that asks for one
   - a password that etcd has refused is sent at most once a minute
-test/unit/controllers/cluster/rules/login.test.ts:
+test/unit/controllers/cluster/rules/auth/login.test.ts:
   - the operator never deletes the user that it is
   - a member that has let the operator in restarts only while all voters are healthy
-test/unit/controllers/cluster/rules/lockout.test.ts:
+test/unit/controllers/cluster/rules/auth/lockout.test.ts:
   - a restart that lets the operator in costs neither quorum nor data in memory
 test/unit/controllers/cluster/loop/passwords.test.ts:
   - on a cluster that clients use, all users have their passwords before authentication is on
@@ -154,9 +154,9 @@ test/unit/controllers/cluster/loop/starts.test.ts:
   - a rollout waits for the comparison of the last start
   - an operator upgrade closes no gate and starts no hash
   - a cluster without writes is compared once a day
-test/unit/controllers/cluster/rules/cut-off-learner.test.ts:
+test/unit/controllers/cluster/rules/membership/cut-off-learner.test.ts:
   - a learner that is cut off is no successor
-test/unit/controllers/cluster/report/emptied-disks.test.ts:
+test/unit/controllers/cluster/rules/outages/emptied-disks.test.ts:
   - starts on an empty disk do not begin the time of the spec again
   - an early failure to start does not make a member lost
   - a member that is ready has its data
@@ -177,7 +177,7 @@ test/unit/controllers/cluster/loop/announcement.test.ts:
   - a new voter that never serves stops counting towards the tolerated failures
 test/contract/etcd/etcd-announcement.test.ts:
   - the metrics of another member do not show that a learner has caught up
-test/unit/controllers/cluster/rules/learner-restart.test.ts:
+test/unit/controllers/cluster/rules/membership/learner-restart.test.ts:
   - a learner in memory or beside a voter with other data is not restarted for its tokens
 test/unit/controllers/cluster/loop/early-patch.test.ts:
   - a recovery on an early patch of 3.4 skips revisions
@@ -197,7 +197,7 @@ test/unit/controllers/cluster/loop/grants-passwords.test.ts:
   - a replaced password of an EtcdUser never returns
   - a new etcd cluster gets the passwords of EtcdUsers again
   - no password follows from a seed that anybody can guess
-test/unit/controllers/cluster/rules/grants.test.ts:
+test/unit/controllers/cluster/rules/auth/grants.test.ts:
   - no user of an EtcdUser is added over http, or between 3.4 and 3.5
 test/unit/controllers/cluster/loop/images.test.ts:
   - the only voter is replaced only after its image is checked
@@ -255,7 +255,7 @@ test/unit/controllers/cluster/loop/versions.test.ts:
   - 3.7 starts only after a raft snapshot, which replaces the log of 3.5
   - a downgrade is enabled in etcd before the first member changes
   - no member is replaced during a downgrade
-test/unit/controllers/cluster/rules/medium-rules.test.ts:
+test/unit/controllers/cluster/rules/storage/medium-rules.test.ts:
   - a new member on an old medium never joins
   - a Pod in memory without a PVC is not a leftover
   - a learner in memory needs its Pod, and a learner on a volume its PVC
@@ -319,24 +319,24 @@ test/unit/controllers/cluster/observe/restore-source.test.ts:
   - the snapshot of another etcd cluster never comes back by itself
   - a cluster that began with a snapshot goes back only to that one
   - the operator also looks for snapshots if the data was in memory
-test/unit/controllers/cluster/rules/addresses.test.ts:
+test/unit/controllers/cluster/rules/network/addresses.test.ts:
   - the Service of a member that the operator deletes is not created again
-test/unit/controllers/cluster/rules/alarms.test.ts:
+test/unit/controllers/cluster/rules/integrity/alarms.test.ts:
   - the alarm ends only when all members that serve have the same data
   - the alarm stays while clients possibly use a member that was not compared
-test/unit/controllers/cluster/rules/authentication.test.ts:
+test/unit/controllers/cluster/rules/auth/authentication.test.ts:
   - authentication waits until every member knows the operator
   - passwords never cross the network in plain text
-test/unit/controllers/cluster/rules/bootstrap.test.ts:
+test/unit/controllers/cluster/rules/lifecycle/bootstrap.test.ts:
   - the status says that the first members are final, before the first of them can start
-test/unit/controllers/cluster/rules/corrupt-members.test.ts:
+test/unit/controllers/cluster/rules/integrity/corrupt-members.test.ts:
   - 'a voter whose data differs is not dead: who is right is not known'
   - a corrupt member stays while another voter is not healthy
   - one look passes between the new leader and the removal
   - a learner that has possibly copied wrong data leaves first
   - 'with onCorruption: Report, no member is replaced'
   - without a majority, only a person says whose data is wrong
-test/unit/controllers/cluster/rules/defragmentation.test.ts:
+test/unit/controllers/cluster/rules/storage/defragmentation.test.ts:
   - a usage analysis yields to a defragmentation
   - a member leaves the client Service before it defragments, unless no other serves
   - no member is defragmented while it sends a snapshot
@@ -346,15 +346,15 @@ test/unit/controllers/cluster/rules/defragmentation.test.ts:
   - an operation that is possibly refused does not begin
 test/unit/controllers/cluster/loop/space.test.ts:
   - a full database does not wait for a snapshot
-test/unit/controllers/cluster/rules/defragmenting.test.ts:
+test/unit/controllers/cluster/rules/storage/defragmenting.test.ts:
   - a member that defragments is not down
-test/unit/controllers/cluster/rules/deletion.test.ts:
+test/unit/controllers/cluster/rules/lifecycle/deletion.test.ts:
   - old PVCs stay when the cluster is deleted with its PVCs
   - 'whenDeleted: Retain keeps all PVCs, also when it is set while the cluster is being deleted'
   - cascade=orphan keeps all PVCs
   - the finalizer is removed when all PVCs are being deleted
   - a PVC with wrong data is not deleted with the cluster
-test/unit/controllers/cluster/rules/departures-serving.test.ts:
+test/unit/controllers/cluster/rules/membership/departures-serving.test.ts:
   - those that stay are connected before one goes
   - a voter returns into the PodDisruptionBudget when its refused removal waits for voters
   - of those that are too many the unhealthy go first
@@ -362,13 +362,13 @@ test/unit/controllers/cluster/rules/departures-serving.test.ts:
   - zones stay evenly filled
   - who was chosen to go is chosen again
   - no member is replaced for its version while another must leave
-test/unit/controllers/cluster/rules/departures.test.ts:
+test/unit/controllers/cluster/rules/membership/departures.test.ts:
   - a lost voter that may run is not removed while the others are no quorum without it
   - a voter that the spec keeps from running is not dead
   - 'a claim is gone when it was asked for by name: a list proves nothing'
-test/unit/controllers/cluster/rules/different-data.test.ts:
+test/unit/controllers/cluster/rules/integrity/different-data.test.ts:
   - a person is asked only after a false alarm would have ended
-test/unit/controllers/cluster/rules/downgrade.test.ts:
+test/unit/controllers/cluster/rules/rollout/downgrade.test.ts:
   - no member joins during a downgrade
   - a member that lost its volume is replaced before the downgrade continues
   - 'the same if all other members have the older version: etcd waits for all members'
@@ -378,91 +378,91 @@ test/unit/controllers/cluster/rules/downgrade.test.ts:
   - new members get the version of the oldest voter
   - 'only voters that stay count: the cluster version rises when the others leave'
   - for a member that is changing its version, the newer version counts
-test/unit/controllers/cluster/rules/finalizer.test.ts:
+test/unit/controllers/cluster/rules/lifecycle/finalizer.test.ts:
   - no finalizer is set on a cluster that is being deleted
-test/unit/controllers/cluster/rules/first-members.test.ts:
+test/unit/controllers/cluster/rules/lifecycle/first-members.test.ts:
   - no other first members are chosen after one has possibly started
   - first members that pull an image or get a volume are waited for
   - the scheduler has some time to find a node for a first member
   - a status without the other notes is enough to keep the first members
-test/unit/controllers/cluster/rules/health.test.ts:
+test/unit/controllers/cluster/rules/membership/health.test.ts:
   - a member that loads a large database is not down
   - a connection that has led nowhere for long is none
   - a member that possibly defragments at its start is not down
-test/unit/controllers/cluster/rules/images-uncheckable.test.ts:
+test/unit/controllers/cluster/rules/versions/images-uncheckable.test.ts:
   - no member is the trial of an image while a voter is unwell
-test/unit/controllers/cluster/rules/images.test.ts:
+test/unit/controllers/cluster/rules/versions/images.test.ts:
   - an image is checked on the node before the member stops
   - a downgrade starts only after the images are checked
   - an image contains the version that its tag names
   - all images are checked before an upgrade starts
   - a new spec needs a new check
-test/unit/controllers/cluster/rules/integrity.test.ts:
+test/unit/controllers/cluster/rules/integrity/integrity.test.ts:
   - a member that failed the check is compared, also if it passes a later one
   - more than half of all voters decide which data is right
   - no member joins before the data was compared
   - a difference counts only after it has lasted
-test/unit/controllers/cluster/rules/invalid-spec.test.ts:
+test/unit/controllers/cluster/rules/lifecycle/invalid-spec.test.ts:
   - no cluster is created with an invalid spec
-test/unit/controllers/cluster/rules/latches.test.ts:
+test/unit/controllers/cluster/rules/lifecycle/latches.test.ts:
   - who answers is who the list says
   - who answers is of this cluster
-test/unit/controllers/cluster/rules/leadership.test.ts:
+test/unit/controllers/cluster/rules/membership/leadership.test.ts:
   - data in memory is no price for a connection
   - during a restart for new connections, all other voters are in the PodDisruptionBudget
   - nobody is started anew for a connection while etcd refuses nothing
   - leadership does not go from one cordoned node to another
   - leadership stays where one that has just started finds it
   - a leader is mistaken only after a while
-test/unit/controllers/cluster/rules/learners.test.ts:
+test/unit/controllers/cluster/rules/membership/learners.test.ts:
   - a learner in an idle cluster gets the log entry that it waits for
   - the operator writes no entry while clients write
   - the operator does not write entries for ever
   - a second voter is connected with the only one
   - beside suspect data, a learner serves before it votes
   - leadership does not move to a voter that waits for its announcement
-test/unit/controllers/cluster/rules/leftovers.test.ts:
+test/unit/controllers/cluster/rules/membership/leftovers.test.ts:
   - a claim goes after its Pod
   - that a member was removed by hand is noted before its Pod goes
   - a claim or volume that is not the one that the member ran on is kept
-test/unit/controllers/cluster/rules/membership.test.ts:
+test/unit/controllers/cluster/rules/membership/membership.test.ts:
   - somebody's learner has half a minute to start
-test/unit/controllers/cluster/rules/name-conflict.test.ts:
+test/unit/controllers/cluster/rules/lifecycle/name-conflict.test.ts:
   - the operator creates nothing while another object has a name that the cluster needs
-test/unit/controllers/cluster/rules/new-members.test.ts:
+test/unit/controllers/cluster/rules/membership/new-members.test.ts:
   - a learner that was removed before it started is no new member
   - a new member gets another PVC when the storage in the spec changes
   - a new member that is not ready follows the spec
   - a new member that is never ready needs a person
-test/unit/controllers/cluster/rules/old-members.test.ts:
+test/unit/controllers/cluster/rules/recovery/old-members.test.ts:
   - while the end of old members is refused, no rule creates their Pods again
   - a Pod on a node that does not answer is awaited, unless a person gave up its member
   - the log of an old member is read only after its end
-test/unit/controllers/cluster/rules/places.test.ts:
+test/unit/controllers/cluster/rules/membership/places.test.ts:
   - a new member gets no Pod before every known member has a node
   - a member without a node has no connections, whatever old reports say
   - a member with a ticket is no new member, also without a membership list
   - a PVC that is noted as used belongs to no new member
-test/unit/controllers/cluster/rules/crash-loops.test.ts:
+test/unit/controllers/cluster/rules/outages/crash-loops.test.ts:
   - without a quorum, an edit restarts no member that has finished its start
   - an edit deletes no crashing Pod whose data would go with it
-test/unit/controllers/cluster/rules/pods.test.ts:
+test/unit/controllers/cluster/rules/lifecycle/pods.test.ts:
   - a volume under the same claim that is another one is not its own
   - a voter whose volume is gone is lost
   - a Pod that does not run is replaced only if no member runs with the same spec
   - a new Pod has the noted version
-test/unit/controllers/cluster/rules/quorum-lost.test.ts:
+test/unit/controllers/cluster/rules/outages/quorum-lost.test.ts:
   - the operator asks to delete a cluster only after it has looked for snapshots
-test/unit/controllers/cluster/rules/quorum.test.ts:
+test/unit/controllers/cluster/rules/outages/quorum.test.ts:
   - a person hears about Pods that no node takes
   - members that ask for a user do not count as lost
   - the status does not blame the network when TLS fails
-test/unit/controllers/cluster/rules/recover-quorum-asked.test.ts:
+test/unit/controllers/cluster/rules/recovery/recover-quorum-asked.test.ts:
   - an operation that has waited gives up no member in a later outage
   - a survivor that was chosen does not replace a member that has come back since
   - a member that was given up and has come back since is not left out
   - a survivor that was chosen does not replace members that have accepted writes since
-test/unit/controllers/cluster/rules/recover-quorum.test.ts:
+test/unit/controllers/cluster/rules/recovery/recover-quorum.test.ts:
   - a member that can come back is given up only by name
   - members that are a quorum are never given up
   - only a person continues without members that the operator does not know
@@ -487,13 +487,13 @@ test/unit/controllers/cluster/rules/recover-quorum.test.ts:
   - the newest etcd reads the data that is left
   - the spec decides only after its time
   - a snapshot comes back by itself only if no member has data
-test/unit/controllers/cluster/rules/restore.test.ts:
+test/unit/controllers/cluster/rules/recovery/restore.test.ts:
   - a restored member uses TLS from its first start
   - a PVC with the data of a snapshot does not count as unused
   - a PVC that has a volume stays after an edit of the storage
   - the old volume is only read
   - etcd starts alone only on a copy
-test/unit/controllers/cluster/rules/retained.test.ts:
+test/unit/controllers/cluster/rules/recovery/retained.test.ts:
   - members of several old clusters are not mixed
   - the PVC of a removed member is not taken over
   - a copy of a PVC is not taken over
@@ -515,29 +515,29 @@ test/unit/controllers/history/created-again.test.ts:
 test/unit/controllers/user/restored.test.ts:
   - an EtcdUser that is created again does not get a revoked password back
   - no tenant gets the password of another through its status
-test/unit/controllers/cluster/rules/roles.test.ts:
+test/unit/controllers/cluster/rules/membership/roles.test.ts:
   - clients are let in once the voters are connected with each other
   - clients are let in once the ticket is voided
   - a voter that is cut off lets no client in
   - no election flips the gate
   - probes prove a connection only once their number has stood
-test/unit/controllers/cluster/rules/rollout-asked.test.ts:
+test/unit/controllers/cluster/rules/rollout/rollout-asked.test.ts:
   - a member that restarted after the request does not restart again
   - a Pod from the same second as the request counts as older
   - a restart needs a new Pod, not a new image
-test/unit/controllers/cluster/rules/rollout-down.test.ts:
+test/unit/controllers/cluster/rules/rollout/rollout-down.test.ts:
   - a member that was down before the change is replaced as usual
   - a member that is down because of the change is not replaced
   - a member gets a change early only if it has been down for long
   - a Pod on a dead node is not deleted
-test/unit/controllers/cluster/rules/rollout-in-place.test.ts:
+test/unit/controllers/cluster/rules/rollout/rollout-in-place.test.ts:
   - the first member with a new image must be Ready
   - the probes count only since the last start of the process
   - the next restart does not wait for Ready only if all other members are Ready
   - a member with the old spec must be Ready
   - no image changes while another Pod is being evicted
   - no image changes after an eviction that the operator has not seen
-test/unit/controllers/cluster/rules/rollout-new-pods.test.ts:
+test/unit/controllers/cluster/rules/rollout/rollout-new-pods.test.ts:
   - no member restarts on a node that accepts no new Pod
   - members on other nodes restart first
   - where an answer of etcd proves nothing about the probes, the kubelet must report Ready
@@ -546,30 +546,30 @@ test/unit/controllers/cluster/rules/rollout-new-pods.test.ts:
   - clients reach another member when a Pod ends
   - a Pod that works is deleted only after the disruption is counted
   - a counted Pod is deleted only if no other Pod is counted
-test/unit/controllers/cluster/rules/rollout-windows.test.ts:
+test/unit/controllers/cluster/rules/rollout/rollout-windows.test.ts:
   - a rollout waits for a maintenance window
   - the replacement of the only voter waits for a maintenance window
   - a replacement that has started does not wait for a window
-test/unit/controllers/cluster/rules/rollout-resize.test.ts:
+test/unit/controllers/cluster/rules/rollout/rollout-resize.test.ts:
   - a lower memory limit waits for a window, and until the cluster can spare the member
   - a lower memory limit reaches the next member only after 30 s without a kill
   - a member whose heap could not double under a lower memory limit restarts instead
   - a resize stops while a member with the new spec does not work
-test/unit/controllers/cluster/rules/rollout.test.ts:
+test/unit/controllers/cluster/rules/rollout/rollout.test.ts:
   - the other members are connected before a restart
   - a pause stops the rollout
   - the PodDisruptionBudget must allow a restart
   - Kubernetes has applied the current PodDisruptionBudget
   - an eviction needs a PodDisruptionBudget that allows it
   - no change of the version while the database is full
-test/unit/controllers/cluster/rules/scale.test.ts:
+test/unit/controllers/cluster/rules/membership/scale.test.ts:
   - a newcomer whose volume is gone is none
-test/unit/controllers/cluster/rules/snapshot-before.test.ts:
+test/unit/controllers/cluster/rules/versions/snapshot-before.test.ts:
   - members with different versions do not wait for a store
   - a member that does not work gets another version only after a snapshot of the others
   - a snapshot from last week does not count
   - an operator that stopped and the next one take one snapshot
-test/unit/controllers/cluster/rules/space.test.ts:
+test/unit/controllers/cluster/rules/storage/space.test.ts:
   - the alarm stays while the database of a member is unknown
   - a history that is kept on purpose is not deleted
   - a number of revisions that is kept on purpose is not deleted
@@ -579,33 +579,33 @@ test/unit/controllers/cluster/steps/tickets.test.ts:
   - a ticket has no variable for a flag that the Pod has as an argument
 test/unit/controllers/cluster/observe/wal.test.ts:
   - volumes do not grow again for the WAL while the last growth is under way
-test/unit/controllers/cluster/rules/full-volumes.test.ts:
+test/unit/controllers/cluster/rules/storage/full-volumes.test.ts:
   - a volume does not grow again for a crash from before its expansion
   - a full volume waits for an expansion that works
   - an expansion that fails holds back no full volume
   - a member with a full volume gets one new Pod for each expansion
   - a member whose volume could not grow is not blamed on the spec
-test/unit/controllers/cluster/rules/storage-file-systems.test.ts:
+test/unit/controllers/cluster/rules/storage/storage-file-systems.test.ts:
   - the kubelet has time to grow a file system
   - the next volume waits until the last file system has grown
   - a Pod whose file system needs a new Pod is replaced first
   - each StorageClass is judged by itself
-test/unit/controllers/cluster/rules/storage.test.ts:
+test/unit/controllers/cluster/rules/storage/storage.test.ts:
   - the next volume waits until the last one has grown
   - while a member is down, no other volume grows
   - if one volume cannot grow, no other volume grows that is not full
   - the volume of a member that leaves does not grow
   - a volume on which the member never ran does not grow
-test/unit/controllers/cluster/rules/stuck-first-members.test.ts:
+test/unit/controllers/cluster/rules/lifecycle/stuck-first-members.test.ts:
   - a new cluster that waits for too long needs a person
   - a new cluster whose members end again and again needs a person
   - a cluster whose first members are silent is given up only if none of them has any data
   - first members have some time to find each other
-test/unit/controllers/cluster/rules/unstarted-learner.test.ts:
+test/unit/controllers/cluster/rules/membership/unstarted-learner.test.ts:
   - the data of an earlier member is kept when the learner on its PVC is removed
-test/unit/controllers/cluster/rules/versions-of-images.test.ts:
+test/unit/controllers/cluster/rules/versions/versions-of-images.test.ts:
   - a new image that a person gave one Pod is not the version of the cluster
-test/unit/controllers/cluster/rules/versions.test.ts:
+test/unit/controllers/cluster/rules/versions/versions.test.ts:
   - a raft snapshot counts only if it is newer than the cluster version
   - 3.6 starts only after a raft snapshot, which replaces the log of 3.4
   - the next minor waits until the cluster version has risen
@@ -971,9 +971,9 @@ test/unit/controllers/cluster/loop/standby.test.ts:
   - a copy keeps its data if the source has another cluster ID, a lower revision or a lower term
   - a PVC without the note Follows is never given up
   - PVCs with the note TakenOver are an ordinary cluster, whatever spec and status say
-test/unit/controllers/cluster/rules/standby-members.test.ts:
+test/unit/controllers/cluster/rules/standby/standby-members.test.ts:
   - the PVCs of an earlier copy stay until the new copy has their revision
-test/unit/controllers/cluster/rules/feeder.test.ts:
+test/unit/controllers/cluster/rules/standby/feeder.test.ts:
   - a feeder that ran out of memory gets a successor at once while the source is fenced
   - an upgrade of the operator costs a copy neither its snapshot nor the connection to its fenced source
   - an outdated feeder does not stay at a source with an early patch of 3.4
@@ -981,7 +981,7 @@ test/unit/controllers/cluster/loop/standby-users.test.ts:
   - after a takeover, clients without a certificate get in, and no member restarts
 test/unit/controllers/cluster/loop/beside-standby.test.ts:
   - a copy accepts no operation but Switch, and gives no snapshot and no history
-test/unit/controllers/cluster/rules/faults.test.ts:
+test/unit/controllers/cluster/rules/check/faults.test.ts:
   - a test ends a leader only while at least three voters all serve, with their data on disks
   - a test ends no leader outside of the maintenance windows, unless it says so
 test/unit/controllers/operation/check-refusals.test.ts:
@@ -1009,12 +1009,12 @@ test/unit/controllers/cluster/loop/switch-services.test.ts:
   - a Service that the operator is not allowed to change stops the switch before the fence
   - an old Pod that the operator is not allowed to delete stops the switch before the fence
   - a Service that is added after the takeover does not move while it selects Pods of others
-test/unit/controllers/cluster/rules/switch.test.ts:
+test/unit/controllers/cluster/rules/standby/switch.test.ts:
   - the switch of a deleted operation is taken back, also if another one has its name and its age
   - the members do not take over if the source has accepted a write behind the fence
   - a Switch runs once, for its cluster ID, and begins within a minute or never
   - a fence that arrives after the take-back is ended, and that of a takeover never
-test/unit/controllers/cluster/rules/takeover.test.ts:
+test/unit/controllers/cluster/rules/standby/takeover.test.ts:
   - an old Pod is deleted only if it answered as the source, has a PVC, and has no owner that creates it again
 test/unit/controllers/cluster/scheduling/many-clusters.test.ts:
   - a repair waits for no creation, and for no healthy cluster
@@ -1022,7 +1022,7 @@ test/unit/controllers/cluster/scheduling/many-creations.test.ts:
   - a cluster that finds PVCs of an earlier one waits for no turn
 test/unit/kube/queue/overload.test.ts:
   - the renewal of a Lease waits for no other request
-test/unit/controllers/cluster/report/ready-to-switch.test.ts:
+test/unit/controllers/cluster/rules/standby/ready-to-switch.test.ts:
   - no switch begins from an EtcdCluster that is not paused, or with a Service of another application
   - the status names the writes that the source has accepted after the takeover
   - no switch begins while the members have no room for writes
@@ -1076,7 +1076,7 @@ test/unit/controllers/cluster/loop/network-policy.test.ts:
   - the status names a NetworkPolicy before the operator creates it
   - a cluster without a NetworkPolicy makes no request for policies
   - the operator is ready without the permissions for NetworkPolicies
-test/unit/controllers/cluster/rules/network-policy.test.ts:
+test/unit/controllers/cluster/rules/network/network-policy.test.ts:
   - a refused NetworkPolicy does not prolong a cutover
 test/unit/controllers/cluster/loop/network-policy-access.test.ts:
   - an empty list of the NetworkPolicy admits nobody
@@ -1108,7 +1108,7 @@ test/unit/controllers/snapshot/restricted.test.ts:
   - a restricted cluster chooses no snapshot of another cluster in a foreign store by itself
 test/unit/controllers/operation/loop-restricted.test.ts:
   - no restore in place reads from a store that the cluster forbids
-test/unit/controllers/cluster/report/addresses.test.ts:
+test/unit/controllers/cluster/rules/network/addresses.report.test.ts:
   - agents reach each member at its own address, whatever it advertises
 test/unit/controllers/certificates/deadlines.test.ts:
   - members accept old client certificates until the hold ends
@@ -1132,7 +1132,7 @@ test/unit/agent/usage/report.test.ts:
   - a report fits into one log line, whatever the names are
 test/contract/usage/usage.test.ts:
   - a report has no values, and prints any key as text
-test/unit/controllers/cluster/rules/growth.test.ts:
+test/unit/controllers/cluster/rules/storage/growth.test.ts:
   - a due defragmentation goes before growth
 test/unit/controllers/cluster/steps/restore-pod-exit.test.ts:
   - no restore Pod with a process is deleted without a grace period
@@ -1143,7 +1143,7 @@ test/unit/controllers/cluster/loop/stale-alarm.test.ts:
 test/unit/controllers/cluster/loop/stuck-member.test.ts:
   - the PVC of a member that was replaced as stuck is kept
   - restarts of stuck members are rate-limited across clusters
-test/unit/controllers/cluster/rules/stuck-member.test.ts:
+test/unit/controllers/cluster/rules/degraded/stuck-member.test.ts:
   - a stuck member whose PVC is being deleted is not restarted
 test/unit/controllers/cluster/loop/withdrawal.test.ts:
   - a drain stops no second member beside one that is withdrawn for its restart
@@ -1154,36 +1154,36 @@ test/unit/controllers/cluster/desired/placement.test.ts:
   - the members of a standby are spread by their restore Pods
 test/unit/controllers/cluster/report/placement.test.ts:
   - the passing state of a replacement causes no warning about its node
-test/unit/controllers/cluster/rules/rebalance.test.ts:
+test/unit/controllers/cluster/rules/membership/rebalance.test.ts:
   - a member joins for a better placement only if its node is better
   - a repair never waits for the new member of a rebalancing attempt
   - the learner of a rebalancing attempt keeps no room that a voter needs
   - no member is rebalanced beside a voter that is down, or outside a maintenance window
 test/unit/controllers/cluster/loop/rebalance.test.ts:
   - a refused rebalancing attempt ends, and stalls nothing
-test/unit/controllers/cluster/rules/dead-node.test.ts:
+test/unit/controllers/cluster/rules/outages/dead-node.test.ts:
   - the out-of-service taint is not advised for data in memory, or without a sign of a dead node
-test/unit/controllers/cluster/rules/scale-placement.test.ts:
+test/unit/controllers/cluster/rules/membership/scale-placement.test.ts:
   - no member joins on the node of a voter that cannot leave
 test/unit/controllers/schedule/claims.test.ts:
   - a snapshot whose PVC is gone does not count as a backup, and is not deleted
-test/unit/controllers/cluster/rules/disk-faults.test.ts:
+test/unit/controllers/cluster/rules/outages/disk-faults.test.ts:
   - one crash is no proof of damage
   - a member whose mount has failed gets only one new Pod
   - a Pod whose data would end with it is not replaced for its mount
   - the PVC of a damaged member is kept
-test/unit/controllers/cluster/rules/disk-outages.test.ts:
+test/unit/controllers/cluster/rules/outages/disk-outages.test.ts:
   - a policy gives up a damaged member only beside an intact voter that runs with the same spec
   - no policy acts on volumes that are only full or read-only
 test/unit/controllers/cluster/observe/crash-log.test.ts:
   - a failing volume is no proof of damaged files
-test/unit/controllers/cluster/rules/slow-starts.test.ts:
+test/unit/controllers/cluster/rules/outages/slow-starts.test.ts:
   - a Pod that waits for Kubernetes is no reason to revert the spec
-test/unit/controllers/cluster/rules/hidden-outages.test.ts:
+test/unit/controllers/cluster/rules/outages/hidden-outages.test.ts:
   - no voter that runs is restarted or removed for lack of DNS
 test/unit/controllers/cluster/loop/load-balancer.test.ts:
   - a member whose readiness gate is closed is no endpoint of a load balancer
   - no planned stop comes before a load balancer has followed
-test/unit/controllers/cluster/rules/serving.test.ts:
+test/unit/controllers/cluster/rules/network/serving.test.ts:
   - the selector of a load balancer gets its label only after the Pods
   - the propagation delay holds back no repair

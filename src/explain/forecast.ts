@@ -12,9 +12,9 @@ import {
 } from '../controllers/cluster/assess/volumes.ts';
 import { isHibernated, isPaused, specProblems, wantedSize } from '../controllers/cluster/assess/wanted.ts';
 import { wantedTLS } from '../controllers/cluster/desired/tls.ts';
-import { departureOf } from '../controllers/cluster/gates/leaving.ts';
 import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
+import { departureOf } from '../controllers/cluster/rules/membership/leaving.ts';
 import { clientModes, peerModes } from '../etcd/tls-arguments.ts';
 import { wholeQuantity } from '../values/quantity.ts';
 

@@ -2,7 +2,6 @@
 import { reachableAnswerOf, isHealthy, lagOf, leaderOf } from '../controllers/cluster/assess/members.ts';
 import { isStandbyCluster } from '../controllers/cluster/assess/standby/standby.ts';
 import { memberProblem } from '../controllers/cluster/assess/member-problems.ts';
-import { departureOf } from '../controllers/cluster/gates/leaving.ts';
 import type { Latch } from '../controllers/cluster/observed/latch.ts';
 import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
@@ -10,6 +9,7 @@ import type { PodFacts } from '../controllers/cluster/observed/pod.ts';
 import type { Plan } from '../controllers/cluster/plan.ts';
 import { memberStatuses } from '../controllers/cluster/report/members.ts';
 import { standbyStatusOverlay } from '../controllers/cluster/report/standby/standby.ts';
+import { departureOf } from '../controllers/cluster/rules/membership/leaving.ts';
 import type { MemberStatus } from '../crd/schema/etcdcluster.ts';
 import { ticketKeys } from '../etcd/ticket.ts';
 import { indented, formatTable } from '../values/table.ts';

@@ -1,5 +1,4 @@
 // The answer of each rule to an observation, also of rules that the plan did not ask. Pure.
-import type { UnmetNeeds, Rule, RuleVerdict } from '../controllers/cluster/gates/rule.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import {
   backgroundRules,
@@ -11,6 +10,7 @@ import {
   type StagedRule,
 } from '../controllers/cluster/plan.ts';
 import { internalErrorPlan } from '../controllers/cluster/report/plan.ts';
+import type { UnmetNeeds, Rule, RuleVerdict } from '../controllers/cluster/rules/shared/rule.ts';
 import { errorMessage } from '../errors.ts';
 import { formatList } from '../values/sentence.ts';
 

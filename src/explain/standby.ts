@@ -6,7 +6,7 @@ import { differsFromSpecAt } from '../controllers/cluster/assess/outdated.ts';
 import { standbyMembers, isSwitching, shouldReplicate } from '../controllers/cluster/assess/standby/standby.ts';
 import { isPaused, specProblems } from '../controllers/cluster/assess/wanted.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
-import { standbySpecChangeCause } from '../controllers/cluster/rules/standby/standby-members.ts';
+import { standbySpecChangeCause } from '../controllers/cluster/rules/standby/standby-members.rule.ts';
 
 /**
  * Predicts, as sentences, what a spec edit does to a standby's members: a new seed, restarts, or nothing. Empty if the

@@ -3,16 +3,16 @@
 // one plan, or loses its memory.
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Plan } from '../../src/controllers/cluster/plan.ts';
-import { downgradeStatusOf } from '../../src/controllers/cluster/rules/members/downgrade.ts';
 import { raftSnapshotBaselines } from '../../src/controllers/cluster/assess/upgrade-path.ts';
 import { stepTargetOf, type Step } from '../../src/controllers/cluster/steps/step.ts';
 import { nextTrial } from '../../src/controllers/cluster/assess/trial.ts';
-import { quorumLossStatusOf } from '../../src/controllers/cluster/report/quorum-loss.ts';
 import { rolloutStatus } from '../../src/controllers/cluster/report/phase.ts';
 import { plannedRestart } from '../../src/controllers/cluster/report/status.ts';
 import { runningTimers } from '../../src/controllers/cluster/assess/running-timers.ts';
 import { effectiveSize } from '../../src/controllers/cluster/assess/wanted.ts';
 import { latchedClusterID } from '../../src/controllers/cluster/assess/identity.ts';
+import { quorumLossStatusOf } from '../../src/controllers/cluster/rules/outages/quorum-loss.report.ts';
+import { downgradeStatusOf } from '../../src/controllers/cluster/rules/rollout/downgrade.rule.ts';
 import { applyStep } from './apply.ts';
 import { stepViolations } from './invariants.ts';
 import { endStateViolations } from './invariants-end.ts';

@@ -1,14 +1,14 @@
 // Builds the operator's observation of a simulation state.
 import type { EtcdClusterStatus } from '../../src/crd/schema/etcdcluster.ts';
-import { desiredBudget } from '../../src/controllers/cluster/rules/members/budget.ts';
 import { needsComparison, needsPeerConnections } from '../../src/controllers/cluster/observe/what-to-read.ts';
 import type { ObservedMember } from '../../src/controllers/cluster/observed/member.ts';
 import type { ListedMember, ObservedMembership } from '../../src/controllers/cluster/observed/answer.ts';
 import type { NodeFacts } from '../../src/controllers/cluster/observed/node.ts';
 import type { RestorePodFacts } from '../../src/controllers/cluster/observed/restore/restore.ts';
 import { restorePodHash } from '../../src/controllers/cluster/desired/restore-pod.ts';
-import { restorePodInput } from '../../src/controllers/cluster/gates/restore/pod-input.ts';
 import type { EarlierObservation, Observed } from '../../src/controllers/cluster/observed/observed.ts';
+import { desiredBudget } from '../../src/controllers/cluster/rules/membership/budget.rule.ts';
+import { restorePodInput } from '../../src/controllers/cluster/rules/recovery/pod-input.ts';
 import { withoutUndefined } from '../../src/values/without-undefined.ts';
 import { bootstrapStatus, imagePodOf } from '../support/builders/observed.ts';
 import { foundSnapshot, fromSnapshot } from '../support/builders/from-snapshot.ts';

@@ -1,7 +1,7 @@
 // The real planner, memoized for rules whose inputs differ in few states.
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import { planWith, type Plan, type StagedRule } from '../../src/controllers/cluster/plan.ts';
-import type { RuleVerdict } from '../../src/controllers/cluster/gates/rule.ts';
+import type { RuleVerdict } from '../../src/controllers/cluster/rules/shared/rule.ts';
 
 export function memoizedPlanner(rules: readonly StagedRule[]): (o: Observed) => Plan {
   const quick = rules.map((rule) =>

@@ -1,10 +1,10 @@
 // Simulates permanent quorum loss and the decision to continue with the remaining data. Its invariants check what truly
 // remains.
 import { logReaderContainerName } from '../../src/controllers/cluster/desired/survivor-containers.ts';
-import { logReadingPod } from '../../src/controllers/cluster/gates/restore/raft-logs.ts';
 import type { ObservedMember } from '../../src/controllers/cluster/observed/member.ts';
 import type { OpenOperationTask } from '../../src/controllers/cluster/observed/operation.ts';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
+import { logReadingPod } from '../../src/controllers/cluster/rules/recovery/raft-logs.ts';
 import type { Step } from '../../src/controllers/cluster/steps/step.ts';
 import type { BootstrapStatus, EtcdClusterStatus } from '../../src/crd/schema/etcdcluster.ts';
 import { annotations } from '../../src/crd/labels.ts';

@@ -2,8 +2,8 @@
 // Cases do not check wording: the golden files in test/fixtures do.
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
-import type { Rule } from '../../src/controllers/cluster/gates/rule.ts';
 import { rulesBlockedBy } from '../../src/controllers/cluster/plan.ts';
+import type { Rule } from '../../src/controllers/cluster/rules/shared/rule.ts';
 import { stepTargetOf } from '../../src/controllers/cluster/steps/step.ts';
 import { commandsIn, lintMessages, membersIn, textOf } from './wording.ts';
 import { afterWithdrawal } from './builders/withdrawal.ts';

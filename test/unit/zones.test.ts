@@ -18,7 +18,27 @@ const base = ['src/values', 'src/errors.ts'];
 const objects = [...base, 'src/kube', 'src/etcd', 'src/crd'];
 const agent = ['src/agent/protocol', 'src/controllers/agent-pod'];
 const records = [...objects, ...agent, 'src/process', `${cluster}/desired`, `${cluster}/observed`];
-const decisions = [...records, `${cluster}/assess`, `${cluster}/steps`, `${cluster}/gates`];
+const belowRules = [...records, `${cluster}/assess`, `${cluster}/steps`];
+const decisions = [...belowRules, `${cluster}/rules`];
+
+/** The folders of `rules`. Each imports only from those before it. */
+const features = [
+  'shared',
+  'tls',
+  'outages',
+  'degraded',
+  'integrity',
+  'versions',
+  'network',
+  'check',
+  'membership',
+  'rollout',
+  'auth',
+  'storage',
+  'recovery',
+  'standby',
+  'lifecycle',
+].map((name) => `${cluster}/rules/${name}`);
 
 const snapshot = 'src/controllers/snapshot';
 const ofSnapshots = [...objects, ...agent];
@@ -38,17 +58,19 @@ const zones: Readonly<Record<string, Zone>> = {
   [`${cluster}/assess`]: { imports: records, pure: true },
   [`${cluster}/observe`]: { imports: [...records, `${cluster}/assess`, 'src/controllers/shared'] },
   [`${cluster}/steps`]: { imports: [...records, `${cluster}/assess`], pure: true },
-  [`${cluster}/gates`]: { imports: [...records, `${cluster}/assess`, `${cluster}/steps`], pure: true },
-  [`${cluster}/rules`]: { imports: decisions, pure: true },
-  [`${cluster}/stages.ts`]: { imports: [...decisions, `${cluster}/rules`], pure: true },
-  [`${cluster}/plan.ts`]: { imports: [...decisions, `${cluster}/rules`, `${cluster}/stages.ts`], pure: true },
-  [`${cluster}/report`]: { imports: [...decisions, `${cluster}/rules`, `${cluster}/plan.ts`], pure: true },
+  [`${cluster}/rules`]: { imports: belowRules, pure: true },
+  ...Object.fromEntries(
+    features.map((folder, index) => [folder, { imports: [...belowRules, ...features.slice(0, index)] }]),
+  ),
+  [`${cluster}/stages.ts`]: { imports: decisions, pure: true },
+  [`${cluster}/plan.ts`]: { imports: [...decisions, `${cluster}/stages.ts`], pure: true },
+  [`${cluster}/report`]: { imports: [...decisions, `${cluster}/plan.ts`], pure: true },
   [`${cluster}/scheduling`]: { imports: [...records, cluster, 'src/controllers/runtime'] },
   [`${snapshot}/desired`]: { imports: [...ofSnapshots, `${snapshot}/observed.ts`], pure: true },
   [`${snapshot}/assess`]: { imports: [...ofSnapshots, `${snapshot}/observed.ts`, `${snapshot}/desired`], pure: true },
   [`${snapshot}/rules`]: { imports: [...ofSnapshots, snapshot], pure: true },
   'src/explain': {
-    imports: [...decisions, 'src/version.ts', `${cluster}/rules`, `${cluster}/plan.ts`, `${cluster}/report`],
+    imports: [...decisions, 'src/version.ts', `${cluster}/plan.ts`, `${cluster}/report`],
     pure: true,
   },
   'src/plugin': { imports: [...objects, ...agent, 'src/agent/usage/from-file.ts', 'src/explain', 'src/version.ts'] },
@@ -81,9 +103,11 @@ describe('a file imports from its own folder and from those below', () => {
     expect(strangers).toEqual([]);
   });
 
-  test('and a rule never imports a rule', () => {
-    const rules = files(`${cluster}/rules`);
-    expect(rules.filter((path) => imports(path, text(path)).some((from) => rules.includes(from)))).toEqual([]);
+  test('and in the folders of features, only a report imports a rule or a report', () => {
+    const isReport = (path: string): boolean => path.endsWith('.report.ts');
+    const isRuleOrReport = (path: string): boolean => path.endsWith('.rule.ts') || isReport(path);
+    const others = files(`${cluster}/rules`).filter((path) => !isReport(path));
+    expect(others.filter((path) => imports(path, text(path)).some(isRuleOrReport))).toEqual([]);
   });
 
   test('and a controller never imports another controller', () => {
@@ -204,6 +228,10 @@ describe('the check', () => {
   test('finds a cycle, and does not take a shared import for one', () => {
     expect(findCycles(new Map(Object.entries({ a: ['b'], b: ['c'], c: ['b'] })))).toEqual(['b -> c -> b']);
     expect(findCycles(new Map(Object.entries({ a: ['b', 'c'], b: ['c'], c: [] })))).toEqual([]);
+  });
+
+  test('knows the feature of every file in rules', () => {
+    expect(files(`${cluster}/rules`).filter((path) => !features.includes(dirname(path)))).toEqual([]);
   });
 
   test('knows every folder of the cluster controller', () => {

@@ -2,8 +2,8 @@
 // (docs/reasons.md).
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { needs, type Rule } from '../../src/controllers/cluster/gates/rule.ts';
 import { backgroundRules, rules, type StagedRule } from '../../src/controllers/cluster/plan.ts';
+import { needs, type Rule } from '../../src/controllers/cluster/rules/shared/rule.ts';
 import { stages } from '../../src/controllers/cluster/stages.ts';
 import { reasons } from '../../src/crd/reasons.ts';
 import type { Nature, ReasonFacts } from '../../src/crd/reasons/reason.ts';
@@ -27,8 +27,8 @@ export function reasonsIn(text: string): readonly string[] {
  */
 function fileOf({ name }: Rule): string {
   const files = readdirSync(join(clusterFolder, 'rules'), { recursive: true, encoding: 'utf8' });
-  const file = files.find((each) => basename(each) === `${name}.ts`);
-  if (file === undefined) throw new Error(`the rule ${name} is not in a file of its name`);
+  const file = files.find((each) => basename(each) === `${name}.rule.ts`);
+  if (file === undefined) throw new Error(`the rule ${name} is not in a file ${name}.rule.ts`);
   return `rules/${file}`;
 }
 

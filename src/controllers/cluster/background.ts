@@ -1,8 +1,8 @@
 // Executes the background act, which runs in addition to the plan. Its failure does not end the reconcile, and changes
 // no condition of the cluster.
 import { dispositionOf, EtcdError, KubeError } from '../../errors.ts';
-import type { Act } from './gates/rule.ts';
 import type { RefusedStep } from './observed/auth/grants.ts';
+import type { Act } from './rules/shared/rule.ts';
 import { stepTargetOf, type Step } from './steps/step.ts';
 
 /** The result of executing the background steps of a reconcile: which succeeded, and which one was refused. */

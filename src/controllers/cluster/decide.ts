@@ -1,9 +1,9 @@
 // All decisions of one reconcile: the plan, and the background act. Pure.
 import { memoizeByObject } from '../../values/memo.ts';
-import type { Act } from './gates/rule.ts';
 import type { Observed } from './observed/observed.ts';
 import { planBackgroundAct, planCluster, type Plan } from './plan.ts';
 import { internalErrorPlan } from './report/plan.ts';
+import type { Act } from './rules/shared/rule.ts';
 
 /**
  * Runs the rules for an EtcdCluster: computes the plan of a reconcile and its background steps, once per observation. A

@@ -4,17 +4,17 @@
 import type { Reason } from '../../crd/reasons.ts';
 import { retryingMessage } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { wait, type Act, type Held, type UnmetNeeds, type Need, type Rule } from './gates/rule.ts';
 import type { Observed } from './observed/observed.ts';
-import { grantsRule } from './rules/background/grants.ts';
-import { prepareMembersRule } from './rules/background/prepare-members.ts';
-import { startsRule } from './rules/background/starts.ts';
-import { tenantNamespacesRule } from './rules/background/tenant-namespaces.ts';
 import { stages } from './stages.ts';
-import { incidentsRule } from './rules/background/incidents.ts';
 import { degradedVoters } from './assess/degraded/incidents.ts';
 import { formatMemberNames } from './assess/members.ts';
 import { preparationOf } from './assess/prepared.ts';
+import { grantsRule } from './rules/auth/grants.rule.ts';
+import { incidentsRule } from './rules/degraded/incidents.rule.ts';
+import { startsRule } from './rules/integrity/starts.rule.ts';
+import { tenantNamespacesRule } from './rules/network/tenant-namespaces.rule.ts';
+import { prepareMembersRule } from './rules/recovery/prepare-members.rule.ts';
+import { wait, type Act, type Held, type UnmetNeeds, type Need, type Rule } from './rules/shared/rule.ts';
 
 /** A rule with its own preconditions, and those of its stage. */
 export interface StagedRule extends Rule {

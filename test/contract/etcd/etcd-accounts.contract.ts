@@ -4,7 +4,7 @@ import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { observeGrants } from '../../../src/controllers/cluster/observe/auth/grants.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { grantsRule } from '../../../src/controllers/cluster/rules/background/grants.ts';
+import { grantsRule } from '../../../src/controllers/cluster/rules/auth/grants.rule.ts';
 import { executeStep } from '../../../src/controllers/cluster/steps/step.ts';
 import { parseAccountRole, accountRoleName } from '../../../src/crd/helpers/accounts.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';

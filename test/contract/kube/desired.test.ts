@@ -7,13 +7,13 @@
  */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { desiredBudget } from '../../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredClaim } from '../../../src/controllers/cluster/desired/claim.ts';
 import { matchesDesired } from '../../../src/controllers/cluster/desired/user-fields.ts';
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { peerURL } from '../../../src/controllers/cluster/desired/names.ts';
 import { desiredMemberService } from '../../../src/controllers/cluster/desired/services.ts';
 import { bootstrapTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
+import { desiredBudget } from '../../../src/controllers/cluster/rules/membership/budget.rule.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 import type { KubeObject, Pod } from '../../../src/kube/objects.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';

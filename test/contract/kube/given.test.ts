@@ -12,8 +12,8 @@ import { desiredClaim } from '../../../src/controllers/cluster/desired/claim.ts'
 import { latchOf } from '../../../src/controllers/cluster/observed/latch.ts';
 import { claimFacts } from '../../../src/controllers/cluster/observed/claim.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { metadataRule } from '../../../src/controllers/cluster/rules/objects/metadata.ts';
-import { clusterServicesRule as servicesRule } from '../../../src/controllers/cluster/rules/objects/services.ts';
+import { metadataRule } from '../../../src/controllers/cluster/rules/lifecycle/metadata.rule.ts';
+import { clusterServicesRule as servicesRule } from '../../../src/controllers/cluster/rules/network/services.rule.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
 import { claimKind, serviceKind, type Claim, type Service } from '../../../src/kube/objects.ts';

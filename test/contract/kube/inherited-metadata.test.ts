@@ -7,7 +7,6 @@
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
-import { desiredBudget } from '../../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredImagePod } from '../../../src/controllers/cluster/desired/image-pod.ts';
 import type { ClusterName } from '../../../src/controllers/cluster/desired/names.ts';
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
@@ -15,8 +14,9 @@ import { desiredMemberService } from '../../../src/controllers/cluster/desired/s
 import { desiredVoidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
 import { serviceFacts, ticketFacts } from '../../../src/controllers/cluster/observed/member.ts';
 import type { Actors } from '../../../src/controllers/cluster/reconcile.ts';
-import { addressesRule } from '../../../src/controllers/cluster/rules/objects/addresses.ts';
-import { metadataRule } from '../../../src/controllers/cluster/rules/objects/metadata.ts';
+import { metadataRule } from '../../../src/controllers/cluster/rules/lifecycle/metadata.rule.ts';
+import { desiredBudget } from '../../../src/controllers/cluster/rules/membership/budget.rule.ts';
+import { addressesRule } from '../../../src/controllers/cluster/rules/network/addresses.rule.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
 import {
   disruptionBudgetKind,

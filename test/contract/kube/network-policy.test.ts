@@ -11,7 +11,7 @@ import { policyDifference } from '../../../src/controllers/cluster/assess/networ
 import { desiredClientService } from '../../../src/controllers/cluster/desired/services.ts';
 import { trimOwnPolicy } from '../../../src/controllers/cluster/observed/network-policy.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { networkPolicyRule } from '../../../src/controllers/cluster/rules/objects/network-policy.ts';
+import { networkPolicyRule } from '../../../src/controllers/cluster/rules/network/network-policy.rule.ts';
 import { messages } from '../../../src/crd/schema/messages.ts';
 import type { PolicyPeer } from '../../../src/crd/schema/network-policy.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';

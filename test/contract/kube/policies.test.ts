@@ -11,7 +11,7 @@ import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { planStatus } from '../../../src/controllers/cluster/report/plan.ts';
 import { executeSteps, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
-import { imagesRule } from '../../../src/controllers/cluster/rules/change/images.ts';
+import { imagesRule } from '../../../src/controllers/cluster/rules/versions/images.rule.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
 import { podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';

@@ -1,10 +1,10 @@
 // Runs the real plan over a story of faults, and checks each step against what is really so.
 import { toEarlierObservation } from '../../../src/controllers/cluster/assess/carry-over.ts';
 import { needsRaftMetrics } from '../../../src/controllers/cluster/assess/degraded/samples.ts';
-import { departureOf } from '../../../src/controllers/cluster/gates/leaving.ts';
 import { needsPeerConnections } from '../../../src/controllers/cluster/observe/what-to-read.ts';
 import type { EarlierObservation, Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { planBackgroundAct, type Plan } from '../../../src/controllers/cluster/plan.ts';
+import { departureOf } from '../../../src/controllers/cluster/rules/membership/leaving.ts';
 import type { Step } from '../../../src/controllers/cluster/steps/step.ts';
 import { nameOf, type Modifier } from '../../support/builders/observed.ts';
 import { lintMessages } from '../../support/wording.ts';

@@ -1,7 +1,7 @@
 // The ways to mutate the plan. Each takes the real rules, and names a rule as docs/rules.md does.
-import { actIfAny, type RuleVerdict } from '../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { StagedRule } from '../../../src/controllers/cluster/plan.ts';
+import { actIfAny, type RuleVerdict } from '../../../src/controllers/cluster/rules/shared/rule.ts';
 import type { Step, StepKind } from '../../../src/controllers/cluster/steps/step.ts';
 import type { Reason } from '../../../src/crd/reasons.ts';
 import { memoizeByObject } from '../../../src/values/memo.ts';

@@ -1,6 +1,6 @@
 // Mutants of rebalancing: when an attempt begins, when its new member joins, and that nothing waits for it.
-import { leavingMembers } from '../../../src/controllers/cluster/gates/leaving.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
+import { leavingMembers } from '../../../src/controllers/cluster/rules/membership/leaving.ts';
 import type { RebalanceStatus } from '../../../src/crd/schema/placement.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { omit, type Distortion } from './distortions.ts';

@@ -1,11 +1,9 @@
 // Small observations for tests: a settled cluster, and modifiers that say only what differs.
-import { desiredBudget } from '../../../src/controllers/cluster/rules/members/budget.ts';
 import { withoutInitialCorruptCheck } from '../../../src/etcd/arguments.ts';
 import { versionVariables } from '../../../src/controllers/cluster/desired/arguments.ts';
 import { podHashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import { desiredImage } from '../../../src/controllers/cluster/desired/container.ts';
 import { imagePodHash } from '../../../src/controllers/cluster/desired/image-pod.ts';
-import { upcomingVersions } from '../../../src/controllers/cluster/gates/images.ts';
 import { joinTicket, bootstrapTicket, desiredVoidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
 import { ticketFacts, type ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import { peerURL } from '../../../src/controllers/cluster/desired/names.ts';
@@ -16,6 +14,8 @@ import type { EndCause } from '../../../src/controllers/cluster/observed/crash-l
 import type { ImagePodFacts } from '../../../src/controllers/cluster/observed/image-pod.ts';
 import type { PodFacts } from '../../../src/controllers/cluster/observed/pod.ts';
 import type { Latch } from '../../../src/controllers/cluster/observed/latch.ts';
+import { desiredBudget } from '../../../src/controllers/cluster/rules/membership/budget.rule.ts';
+import { upcomingVersions } from '../../../src/controllers/cluster/rules/versions/images.ts';
 import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import {
   cluster,

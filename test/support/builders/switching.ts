@@ -2,7 +2,6 @@
 // Pods old-0 and old-1 behind Service old.
 import type { ReplicationState, FeederState, SourceState, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
 import { switchID } from '../../../src/controllers/cluster/assess/standby/switch.ts';
-import { movedSelector } from '../../../src/controllers/cluster/gates/standby/clients.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type {
   SourceClusterFacts,
@@ -10,6 +9,7 @@ import type {
   SourcePod,
   SourceService,
 } from '../../../src/controllers/cluster/observed/standby/source-objects.ts';
+import { movedSelector } from '../../../src/controllers/cluster/rules/standby/clients.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { switchFinalizer } from '../../../src/crd/labels.ts';

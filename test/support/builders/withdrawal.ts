@@ -1,8 +1,8 @@
 // Skips the withdrawal from the client Service, for tests of the restart or removal that follows it.
-import type { RuleVerdict } from '../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { stoppingReason } from '../../../src/controllers/cluster/observed/pod.ts';
 import { planCluster, type Plan } from '../../../src/controllers/cluster/plan.ts';
+import type { RuleVerdict } from '../../../src/controllers/cluster/rules/shared/rule.ts';
 import { pod } from './observed.ts';
 
 /** The observation once the wait after this withdrawal is over. The same one for any other verdict. */

@@ -1,7 +1,7 @@
 // Lets one rule act on real objects until it has nothing to do.
 import { executeSteps, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
-import type { Rule } from '../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
+import type { Rule } from '../../../src/controllers/cluster/rules/shared/rule.ts';
 
 /** Observes and acts, as the operator would, until the rule has nothing to do. Returns the number of acts. */
 export async function settleRule(actors: Actors, rule: Rule, observe: () => Promise<Observed>): Promise<number> {

@@ -31,6 +31,6 @@ test('docs/rules.md links the reasons of a rule', () => {
 
 test('docs/rules.md links the tests that import a rule', () => {
   const row = /^\| `departures` \|.*$/m.exec(rulesPage())?.[0];
-  expect(row).toContain('(../test/unit/controllers/cluster/rules/departures.test.ts)');
+  expect(row).toContain('(../test/unit/controllers/cluster/rules/membership/departures.test.ts)');
   expect(row).not.toContain('/pause.test.ts');
 });

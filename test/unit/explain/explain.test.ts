@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { planCluster, rules } from '../../../src/controllers/cluster/plan.ts';
-import { wait, waitUntil } from '../../../src/controllers/cluster/gates/rule.ts';
+import { wait, waitUntil } from '../../../src/controllers/cluster/rules/shared/rule.ts';
 import { dumpOf, readDump } from '../../../src/explain/dump.ts';
 import { explain, explainPlan } from '../../../src/explain/explain.ts';
 import { explainRules } from '../../../src/explain/rules.ts';

@@ -36,7 +36,7 @@ const restartRequestedAt = (o: RestartInputs): number =>
 
 /**
  * Whether the policy calls for a defragmentation of this voter. Only while changes are allowed. A full database does
- * not wait for that: see rules/safety/space.ts.
+ * not wait for that: see rules/storage/space.rule.ts.
  */
 export const isDefragmentationDue = (o: RestartInputs, m: ObservedMember): boolean =>
   isVoter(m) &&

@@ -28,7 +28,8 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { ScheduleFacts } from '../observed/snapshots.ts';
 import type { Plan } from '../plan.ts';
-import { isOperatorCutOff, quorumRule } from '../rules/quorum/quorum.ts';
+import { slownessOf } from '../rules/degraded/degraded.report.ts';
+import { isOperatorCutOff, quorumRule } from '../rules/outages/quorum.rule.ts';
 import { combineBackupConditions } from './backup.ts';
 import { clusterHealthOf, hasWantedMembers } from './health.ts';
 import {
@@ -41,7 +42,6 @@ import {
 import { readyToSwitchCondition } from './standby/switch.ts';
 import { standbyConditions } from './standby/standby.ts';
 import { warningsOf } from './warnings.ts';
-import { slownessOf } from './degraded.ts';
 import { isAnnouncingVoter } from '../assess/announcement.ts';
 
 /** All of `status.conditions` of an EtcdCluster. */

@@ -14,7 +14,7 @@ import { detailedMemberProblem } from '../assess/member-problems.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { openIncidentOf } from '../assess/degraded/incidents.ts';
-import { describeIncident } from '../gates/degraded.ts';
+import { describeIncident } from '../rules/degraded/degraded.ts';
 
 /** `status.members`: one entry for each member that has not left. */
 export const memberStatuses = (o: Observed): MemberStatus[] =>

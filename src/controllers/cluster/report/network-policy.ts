@@ -1,8 +1,8 @@
 // `status.networkPolicy`. Only this field says later that a policy is left to delete, so other clusters need no read.
 // Pure.
-import { policyNameOf } from '../gates/network-policy.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
+import { policyNameOf } from '../rules/network/network-policy.ts';
 
 /**
  * `status.networkPolicy`: the name of the NetworkPolicy. It is set before the operator creates the policy, and until a

@@ -6,8 +6,8 @@ import { parseTimeMs } from '../../../values/time.ts';
 import { isFormerMember } from '../assess/identity.ts';
 import { formatMemberNames, isHealthy } from '../assess/members.ts';
 import { isStandbyCluster } from '../assess/standby/standby.ts';
-import { clusterResourceRef, kubectl } from '../gates/commands.ts';
 import type { Observed } from '../observed/observed.ts';
+import { clusterResourceRef, kubectl } from '../rules/shared/commands.ts';
 
 /** How long the status can report an outage without an action. Elections and restarts take less. */
 const patienceMs = 60_000;

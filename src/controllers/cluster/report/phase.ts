@@ -17,9 +17,9 @@ import { isClusterBeingDeleted, isHibernated, isPaused, wantedSize } from '../as
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
+import { slownessOf } from '../rules/degraded/degraded.report.ts';
 import { isRefusedForLong, type ReportedFailure } from './plan.ts';
 import { standbyStatusOf, stoppedMembers } from './standby/standby.ts';
-import { slownessOf } from './degraded.ts';
 import { isAnnouncingVoter } from '../assess/announcement.ts';
 
 /** `status.phase`: the first phase whose predicate applies. */

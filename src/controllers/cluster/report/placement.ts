@@ -6,12 +6,12 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isNewMember } from '../assess/identity.ts';
 import { formatMemberNames } from '../assess/members.ts';
 import { isRebalanceAutomatic, rebalanceDelayMs, rebalanceStateOf } from '../assess/rebalance.ts';
-import { etcdc } from '../gates/commands.ts';
-import { imbalancesOf, memberToMove } from '../gates/placement.ts';
 import type { Observed } from '../observed/observed.ts';
+import { imbalancesOf, memberToMove } from '../rules/membership/placement.ts';
+import { etcdc } from '../rules/shared/commands.ts';
+import type { Warning } from '../rules/shared/warning.ts';
 import type { Step } from '../steps/step.ts';
 import { maxSchemaMessageLength, shortenMessage } from './plan.ts';
-import type { Warning } from './warning.ts';
 
 /** Warns of a node and of a zone whose loss would end the quorum. Both have the same action: the node comes first. */
 export function placementWarnings(o: Observed): readonly Warning[] {

@@ -9,10 +9,10 @@ import type { EventContent } from '../../../kube/events.ts';
 import { retryingMessage, truncate, withFullStop } from '../../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { stalled, type Held } from '../gates/rule.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
-import type { Warning } from './warning.ts';
+import { stalled, type Held } from '../rules/shared/rule.ts';
+import type { Warning } from '../rules/shared/warning.ts';
 
 /** The part of an observation that the status of a plan needs. */
 export type ReportContext = Pick<Observed, 'cluster' | 'now'>;

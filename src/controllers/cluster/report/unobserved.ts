@@ -4,8 +4,8 @@ import { buildCondition, type ConditionState } from '../../../crd/conditions.ts'
 import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { reasons, type Reason } from '../../../crd/reasons.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { stalled } from '../gates/rule.ts';
 import type { Plan } from '../plan.ts';
+import { stalled } from '../rules/shared/rule.ts';
 import { planHistory, planStatus } from './plan.ts';
 
 /** Plan and status for a cluster that the operator cannot observe. */

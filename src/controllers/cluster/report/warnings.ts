@@ -11,29 +11,29 @@ import { currentTLS } from '../assess/tls.ts';
 import { isClusterBeingDeleted } from '../assess/wanted.ts';
 import { clientServiceName } from '../desired/names.ts';
 import { usesTLS } from '../desired/tls.ts';
-import { grantWarnings } from '../gates/auth/grants.ts';
-import { policyWarnings } from '../gates/network-policy.ts';
-import { lineBreakWarnings, unusablePasswordWarnings } from '../gates/auth/passwords.ts';
-import { formerTenantsWarning } from '../gates/auth/tenants.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { addressWarnings } from './addresses.ts';
-import { crashWarning } from './crashes.ts';
-import { isolationWarnings } from './isolation.ts';
 import { placementWarnings } from './placement.ts';
 import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switch.ts';
-import type { Warning } from './warning.ts';
 import { largestDatabaseBytes } from '../assess/space.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
+import { isStartAwaited, uncomparedVoters } from '../assess/starts.ts';
+import { grantWarnings } from '../rules/auth/grants.ts';
+import { isolationWarnings } from '../rules/auth/isolation.report.ts';
+import { lineBreakWarnings, unusablePasswordWarnings } from '../rules/auth/passwords.ts';
+import { formerTenantsWarning } from '../rules/auth/tenants.ts';
+import { degradedMemberWarnings, slowClusterWarning } from '../rules/degraded/degraded.report.ts';
+import { addressWarnings } from '../rules/network/addresses.report.ts';
+import { policyWarnings } from '../rules/network/network-policy.ts';
+import { crashWarning } from '../rules/outages/crashes.report.ts';
 import {
   backupVolumeWarning,
   startedEmptyWarning,
   fromBackupBlockedWarning,
   leftoverWarning,
-} from './disaster-recovery.ts';
-import { growthWarning, quotaWarning, walWarning } from './growth.ts';
-import { isStartAwaited, uncomparedVoters } from '../assess/starts.ts';
-import { degradedMemberWarnings, slowClusterWarning } from './degraded.ts';
+} from '../rules/recovery/disaster-recovery.report.ts';
+import type { Warning } from '../rules/shared/warning.ts';
+import { growthWarning, quotaWarning, walWarning } from '../rules/storage/growth.report.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [

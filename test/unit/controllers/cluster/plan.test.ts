@@ -1,7 +1,7 @@
 // Which act goes first after a refusal, and which rules the plan asks while something is missing.
 import { describe, expect, test } from '@jest/globals';
 import { planWith, type StagedRule } from '../../../../src/controllers/cluster/plan.ts';
-import { act, wait, withLowPriority, type RuleVerdict } from '../../../../src/controllers/cluster/gates/rule.ts';
+import { act, wait, withLowPriority, type RuleVerdict } from '../../../../src/controllers/cluster/rules/shared/rule.ts';
 import type { Reason } from '../../../../src/crd/reasons.ts';
 import { observed } from '../../../support/builders/observed.ts';
 

@@ -28,12 +28,12 @@ import {
 } from '../../assess/standby/standby.ts';
 import { detailedMemberProblem, nodeProblem } from '../../assess/member-problems.ts';
 import { isHibernated, wantedSize } from '../../assess/wanted.ts';
-import { deleteFeederObjects } from '../../gates/standby/feeder.ts';
 import { placeOf } from '../../assess/placement.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { StandbyFacts } from '../../observed/standby/standby.ts';
 import type { Plan } from '../../plan.ts';
+import { deleteFeederObjects } from '../../rules/standby/feeder.ts';
 import type { Step } from '../../steps/step.ts';
 import { databaseSizesOf } from '../members.ts';
 import type { ReportedFailure } from '../plan.ts';

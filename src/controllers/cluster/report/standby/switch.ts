@@ -7,10 +7,10 @@ import { printable } from '../../../../values/printable.ts';
 import { withFullStop } from '../../../../values/sentence.ts';
 import { isStandbyCluster } from '../../assess/standby/standby.ts';
 import { isSwitchOpen, revisionAfterLateWrites } from '../../assess/standby/switch.ts';
-import { serviceObstacles } from '../../gates/standby/source-objects.ts';
-import { switchObstaclesOf, manualSwitchTasks } from '../../gates/standby/ready-to-switch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Plan } from '../../plan.ts';
+import { switchObstaclesOf, manualSwitchTasks } from '../../rules/standby/ready-to-switch.ts';
+import { serviceObstacles } from '../../rules/standby/source-objects.ts';
 import type { Step } from '../../steps/step.ts';
 import type { ReportedFailure } from '../plan.ts';
 

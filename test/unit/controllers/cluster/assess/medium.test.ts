@@ -1,7 +1,6 @@
 // A cluster with members on volumes and members in memory: how the operator tells them apart, when data is lost, and
 // which members are replaced.
 import { describe, expect, test } from '@jest/globals';
-import { leavingMembers } from '../../../../../src/controllers/cluster/gates/leaving.ts';
 import { dataLossReason } from '../../../../../src/controllers/cluster/assess/data.ts';
 import { isInMemory } from '../../../../../src/controllers/cluster/assess/medium.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
@@ -9,10 +8,11 @@ import type { ObservedMember } from '../../../../../src/controllers/cluster/obse
 import { isOutdated } from '../../../../../src/controllers/cluster/assess/outdated.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterConditions } from '../../../../../src/controllers/cluster/report/conditions.ts';
-import { hibernateRule } from '../../../../../src/controllers/cluster/rules/startup/hibernate.ts';
-import { scaleRule } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
-import { podsRule } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
-import { storageRule } from '../../../../../src/controllers/cluster/rules/change/storage.ts';
+import { hibernateRule } from '../../../../../src/controllers/cluster/rules/lifecycle/hibernate.rule.ts';
+import { podsRule } from '../../../../../src/controllers/cluster/rules/lifecycle/pods.rule.ts';
+import { leavingMembers } from '../../../../../src/controllers/cluster/rules/membership/leaving.ts';
+import { scaleRule } from '../../../../../src/controllers/cluster/rules/membership/scale.rule.ts';
+import { storageRule } from '../../../../../src/controllers/cluster/rules/storage/storage.rule.ts';
 import { connectedTo, leavingMemberKinds, formatLeaveCauses } from '../../../../support/builders/leaving-members.ts';
 import {
   down,

@@ -2,13 +2,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { chooseHashes } from '../../../../../src/controllers/cluster/assess/hash-compaction.ts';
 import { isGateHeldForComparison, sparesPeersTheCheck } from '../../../../../src/controllers/cluster/assess/starts.ts';
-import { leaderCandidates } from '../../../../../src/controllers/cluster/gates/leader-transfer.ts';
-import { waitForStarts } from '../../../../../src/controllers/cluster/gates/starts.ts';
 import type { HashCompaction } from '../../../../../src/controllers/cluster/observed/answer.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster, rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import { warningsOf } from '../../../../../src/controllers/cluster/report/warnings.ts';
-import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { waitForStarts } from '../../../../../src/controllers/cluster/rules/integrity/starts.ts';
+import { leaderCandidates } from '../../../../../src/controllers/cluster/rules/membership/leader-transfer.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
 import { withOperation } from '../../../../support/builders/full-databases.ts';
 import {
   down,

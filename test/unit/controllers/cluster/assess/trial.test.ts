@@ -7,8 +7,8 @@ import {
   specHashOf,
   trialOf,
 } from '../../../../../src/controllers/cluster/assess/trial.ts';
-import { podsRule } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
-import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { podsRule } from '../../../../../src/controllers/cluster/rules/lifecycle/pods.rule.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
 import { lostVoter, nodeIs } from '../../../../support/builders/leaving-members.ts';
 import {
   down,

@@ -5,8 +5,8 @@ import type { ClaimFacts } from '../../../../../src/controllers/cluster/observed
 import { isOutdated } from '../../../../../src/controllers/cluster/assess/outdated.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterConditions } from '../../../../../src/controllers/cluster/report/conditions.ts';
-import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
-import { podsRule } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { podsRule } from '../../../../../src/controllers/cluster/rules/lifecycle/pods.rule.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
 import { quotaForVolume } from '../../../../../src/etcd/arguments.ts';
 import {
   connectedTo,

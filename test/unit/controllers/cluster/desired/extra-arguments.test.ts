@@ -2,10 +2,10 @@
 import { expect, test } from '@jest/globals';
 import { versionVariables } from '../../../../../src/controllers/cluster/desired/arguments.ts';
 import { podHashesOf } from '../../../../../src/controllers/cluster/desired/pod.ts';
-import { versionGate } from '../../../../../src/controllers/cluster/gates/version-gate.ts';
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';
+import { versionGate } from '../../../../../src/controllers/cluster/rules/versions/version-gate.ts';
 import { members, observed, pod, withSpec } from '../../../../support/builders/observed.ts';
 import { allAt, voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 import { exampleSpec } from './example.ts';

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse, stringify } from 'yaml';
 import { versionVariables } from '../../../../../src/controllers/cluster/desired/arguments.ts';
-import { desiredBudget } from '../../../../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredClaim } from '../../../../../src/controllers/cluster/desired/claim.ts';
 import { clusterNameOf, peerURL } from '../../../../../src/controllers/cluster/desired/names.ts';
 import { desiredPod, type PodInput } from '../../../../../src/controllers/cluster/desired/pod.ts';
@@ -16,6 +15,7 @@ import {
   bootstrapTicket,
   desiredVoidedTicket,
 } from '../../../../../src/controllers/cluster/desired/ticket.ts';
+import { desiredBudget } from '../../../../../src/controllers/cluster/rules/membership/budget.rule.ts';
 import { desiredServices } from '../../../../support/builders/services.ts';
 import { expectGolden } from '../../../../support/golden-files.ts';
 

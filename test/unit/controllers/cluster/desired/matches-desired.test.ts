@@ -1,7 +1,7 @@
 // Whether a live object needs a write: defaults of the API server are no difference.
 import { describe, expect, test } from '@jest/globals';
-import { desiredBudget } from '../../../../../src/controllers/cluster/rules/members/budget.ts';
 import { matchesDesired } from '../../../../../src/controllers/cluster/desired/user-fields.ts';
+import { desiredBudget } from '../../../../../src/controllers/cluster/rules/membership/budget.rule.ts';
 import { desiredServices } from '../../../../support/builders/services.ts';
 import { cluster, exampleSpec } from './example.ts';
 

@@ -1,7 +1,6 @@
 // What must be true for PVC, ticket, Services and PodDisruptionBudget.
 import { describe, expect, test } from '@jest/globals';
 import { versionVariables } from '../../../../../src/controllers/cluster/desired/arguments.ts';
-import { desiredBudget, minAvailable } from '../../../../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredClaim } from '../../../../../src/controllers/cluster/desired/claim.ts';
 import { desiredPod, storageHash } from '../../../../../src/controllers/cluster/desired/pod.ts';
 import { memberLabels, peerURL } from '../../../../../src/controllers/cluster/desired/names.ts';
@@ -11,6 +10,7 @@ import {
   bootstrapTicket,
   desiredVoidedTicket,
 } from '../../../../../src/controllers/cluster/desired/ticket.ts';
+import { desiredBudget, minAvailable } from '../../../../../src/controllers/cluster/rules/membership/budget.rule.ts';
 import type { EtcdClusterSpec } from '../../../../../src/crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
 import { desiredServices } from '../../../../support/builders/services.ts';

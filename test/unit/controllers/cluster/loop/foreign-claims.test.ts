@@ -1,9 +1,9 @@
 // Claims that are not the ones that members ran on: restored, copied or made by a person under a name of ours. Never
 // deleted, never a member's.
 import { describe, expect, test } from '@jest/globals';
-import { latchesRule } from '../../../../../src/controllers/cluster/rules/startup/latches.ts';
-import { leftoversRule } from '../../../../../src/controllers/cluster/rules/members/leftovers.ts';
-import { scaleRule } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
+import { latchesRule } from '../../../../../src/controllers/cluster/rules/lifecycle/latches.rule.ts';
+import { leftoversRule } from '../../../../../src/controllers/cluster/rules/membership/leftovers.rule.ts';
+import { scaleRule } from '../../../../../src/controllers/cluster/rules/membership/scale.rule.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
 import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
 import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';

@@ -1,14 +1,14 @@
 // A downgrade of members in memory. A new Pod would lose the data, and no replacement can join during a downgrade. So
 // the Pods get only the new image, and members with the whole spec replace them after the downgrade.
 import { describe, expect, test } from '@jest/globals';
-import { leavingMembers } from '../../../../../src/controllers/cluster/gates/leaving.ts';
 import { podHashesOf } from '../../../../../src/controllers/cluster/desired/pod.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';
-import { downgradeRule } from '../../../../../src/controllers/cluster/rules/members/downgrade.ts';
-import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { leavingMembers } from '../../../../../src/controllers/cluster/rules/membership/leaving.ts';
+import { downgradeRule } from '../../../../../src/controllers/cluster/rules/rollout/downgrade.rule.ts';
+import { rolloutRule } from '../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
 import { podKind } from '../../../../../src/kube/objects.ts';
 import {
   timerRunningFor,

@@ -1,7 +1,7 @@
 // A user removed the owner of a Pod. The Pod would outlive the cluster, and the PVCs would stay, whatever the spec
 // says.
 import { expect, test } from '@jest/globals';
-import { retainedRule } from '../../../../../src/controllers/cluster/rules/objects/retained.ts';
+import { retainedRule } from '../../../../../src/controllers/cluster/rules/recovery/retained.rule.ts';
 import { podKind } from '../../../../../src/kube/objects.ts';
 import { untilSettled } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { nextTLS } from '../../../../../src/controllers/cluster/assess/tls.ts';
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
-import { podsRule } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { podsRule } from '../../../../../src/controllers/cluster/rules/lifecycle/pods.rule.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';
 import {
   latched,

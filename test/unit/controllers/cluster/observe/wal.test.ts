@@ -4,7 +4,7 @@ import { observeWAL } from '../../../../../src/controllers/cluster/observe/wal.t
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { nextWALEstimate, type WALFacts } from '../../../../../src/controllers/cluster/observed/wal.ts';
 import { warningsOf } from '../../../../../src/controllers/cluster/report/warnings.ts';
-import { growthRule } from '../../../../../src/controllers/cluster/rules/change/growth.ts';
+import { growthRule } from '../../../../../src/controllers/cluster/rules/storage/growth.rule.ts';
 import type { MemberMetrics } from '../../../../../src/etcd/etcd.ts';
 import { members, nameOf, now, observed, running, withSpec } from '../../../../support/builders/observed.ts';
 import { classesAre, onVolume, sized, wantsSize } from '../../../../support/builders/on-volumes.ts';

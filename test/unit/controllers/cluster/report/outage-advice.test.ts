@@ -1,9 +1,9 @@
 // No wait leaves a lasting outage without an action.
 import { expect, test } from '@jest/globals';
-import { wait } from '../../../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster, type Plan } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';
+import { wait } from '../../../../../src/controllers/cluster/rules/shared/rule.ts';
 import { isReason, natureOf, reasons, type Reason } from '../../../../../src/crd/reasons.ts';
 import {
   member,

@@ -1,9 +1,9 @@
 // The phase of a cluster: one word for the whole state.
 import { describe, expect, test } from '@jest/globals';
-import { stalled, wait } from '../../../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { planCluster, type Plan } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterPhaseOf } from '../../../../../src/controllers/cluster/report/phase.ts';
+import { stalled, wait } from '../../../../../src/controllers/cluster/rules/shared/rule.ts';
 import type { Phase } from '../../../../../src/crd/schema/etcdcluster.ts';
 import { phases } from '../../../../../src/crd/schema/phases.ts';
 import { onVolume } from '../../../../support/builders/on-volumes.ts';

@@ -1,12 +1,12 @@
 // Commands in the status, with text that others control. A real shell runs them.
 import { describe, expect, test } from '@jest/globals';
-import { restoreLastSnapshotCommand } from '../../../../../src/controllers/cluster/gates/restore/quorum-loss.ts';
-import { stopPodsAdvice } from '../../../../../src/controllers/cluster/gates/standby/source-objects.ts';
-import { switchObstaclesOf } from '../../../../../src/controllers/cluster/gates/standby/ready-to-switch.ts';
-import { endFenceCommands } from '../../../../../src/controllers/cluster/gates/standby/switch-waits.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { planStatus } from '../../../../../src/controllers/cluster/report/plan.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';
+import { restoreLastSnapshotCommand } from '../../../../../src/controllers/cluster/rules/outages/quorum-loss.ts';
+import { switchObstaclesOf } from '../../../../../src/controllers/cluster/rules/standby/ready-to-switch.ts';
+import { stopPodsAdvice } from '../../../../../src/controllers/cluster/rules/standby/source-objects.ts';
+import { endFenceCommands } from '../../../../../src/controllers/cluster/rules/standby/switch-waits.ts';
 import { buildCondition } from '../../../../../src/crd/conditions.ts';
 import { fenceRolePrefix } from '../../../../../src/etcd/auth.ts';
 import { truncateToBytes } from '../../../../../src/kube/events.ts';

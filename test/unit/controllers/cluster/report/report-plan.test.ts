@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { planCluster, type Plan } from '../../../../../src/controllers/cluster/plan.ts';
 import { planStatus } from '../../../../../src/controllers/cluster/report/plan.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';
-import { act, stalled, wait } from '../../../../../src/controllers/cluster/gates/rule.ts';
+import { act, stalled, wait } from '../../../../../src/controllers/cluster/rules/shared/rule.ts';
 import { observed, withStatus } from '../../../../support/builders/observed.ts';
 
 const withHeld = (decided: ReturnType<typeof act> | ReturnType<typeof wait>): Plan => ({ ...decided, held: [] });

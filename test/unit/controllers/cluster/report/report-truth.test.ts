@@ -8,8 +8,8 @@ import {
 import { reportMissingPermission } from '../../../../../src/controllers/cluster/report/unobserved.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { stalled } from '../../../../../src/controllers/cluster/gates/rule.ts';
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
+import { stalled } from '../../../../../src/controllers/cluster/rules/shared/rule.ts';
 import {
   claim,
   down,

@@ -4,8 +4,8 @@ import type { Observed } from '../../../../../src/controllers/cluster/observed/o
 import { planCluster, type Plan } from '../../../../../src/controllers/cluster/plan.ts';
 import { formatBytes } from '../../../../../src/values/quantity.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';
+import { act, stalled, wait } from '../../../../../src/controllers/cluster/rules/shared/rule.ts';
 import { reasons } from '../../../../../src/crd/reasons.ts';
-import { act, stalled, wait } from '../../../../../src/controllers/cluster/gates/rule.ts';
 import { noSpaceAlarms } from '../../../../support/builders/full-databases.ts';
 import {
   bootstrapStatus,

@@ -1,0 +1,106 @@
+// Status warnings about passwords. Each names the user and the Secret. Pure.
+import { isSecretKey, isSecretName } from '../../../../crd/schema/patterns.ts';
+import { maxPasswordBytes } from '../../../../values/password.ts';
+import { quoteIfUnusual, withFullStop } from '../../../../values/sentence.ts';
+import { awaitsAuth, isAuthOn, usersWithPasswordSecret, currentAuthNotes, wantsAuth } from '../../assess/auth/auth.ts';
+import {
+  passwordFaultOf,
+  observedPasswordFlaws,
+  isPasswordTrimmed,
+  passwordRefusalOf,
+  type UserWithSecret,
+  type PasswordFault,
+} from '../../assess/auth/passwords.ts';
+import { nameOfPassword, notedPasswordVersion } from '../../observed/auth/auth.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { kubectl } from '../shared/commands.ts';
+
+interface PasswordWarning<Reason> {
+  readonly reason: Reason;
+  readonly message: string;
+  readonly action: string;
+}
+
+/** One warning for each user who does not get the password that the spec names. */
+export function unusablePasswordWarnings(o: Observed): readonly PasswordWarning<'PasswordMissing'>[] {
+  if (o.auth === undefined) return [];
+  const notes = currentAuthNotes(o);
+  const later = wantsAuth(o) && !isAuthOn(o) && !awaitsAuth(o) ? ' Authentication stays off until then.' : '';
+  return usersWithPasswordSecret(o).flatMap((login) => {
+    const fault = passwordFaultOf(o, notes, login);
+    const cause = fault === undefined ? formatPasswordRefusal(o, login) : formatPasswordFault(o, login, fault);
+    if (cause === undefined) return [];
+    const impact =
+      notedPasswordVersion(notes, login.user) === undefined ? 'gets no password' : 'keeps its old password';
+    const message = `User ${quoteIfUnusual(login.user)} ${impact}: ${cause}${later}`;
+    return [{ reason: 'PasswordMissing', message, action: passwordAdvice(o, login, fault) }];
+  });
+}
+
+const formatSecretKey = ({ secret }: UserWithSecret): string =>
+  `the key ${quoteIfUnusual(secret.key)} of Secret ${quoteIfUnusual(secret.name)}`;
+
+/**
+ * Says what is wrong with a user's password Secret: it or its key is missing, or the value is empty, no text or too
+ * long.
+ */
+function formatPasswordFault(o: Observed, login: UserWithSecret, fault: PasswordFault): string {
+  const { name, key } = login.secret;
+  const counted = observedPasswordFlaws(o, login.secret).includes('LineBreak') ? ' (a line break counts)' : '';
+  return {
+    NoSecret: `Secret ${quoteIfUnusual(name)} does not exist.`,
+    NoKey: `Secret ${quoteIfUnusual(name)} has no key ${quoteIfUnusual(key)}.`,
+    Empty: `${formatSecretKey(login)} is empty.`,
+    NoText: `${formatSecretKey(login)} is no text in UTF-8.`,
+    TooLong: `${formatSecretKey(login)} has more than ${String(maxPasswordBytes)} bytes${counted}, and etcd takes no more.`,
+  }[fault];
+}
+
+/** The message if etcd has refused this version of the password. */
+function formatPasswordRefusal(o: Observed, login: UserWithSecret): string | undefined {
+  const refusal = passwordRefusalOf(o, login);
+  if (refusal === undefined || notedPasswordVersion(currentAuthNotes(o), login.user) === refusal.version)
+    return undefined;
+  return `etcd refuses ${formatSecretKey(login)}: ${withFullStop(refusal.words)}`;
+}
+
+/**
+ * Tells the user how to fix the password. A command has only names that Kubernetes allows, so a shell reads them as
+ * text.
+ */
+function passwordAdvice(o: Observed, login: UserWithSecret, fault: PasswordFault | undefined): string {
+  const { name, key } = login.secret;
+  if (!isSecretName(name) || !isSecretKey(key))
+    return `Correct ${passwordSpecField(login)}: Kubernetes allows no Secret with this name and key.`;
+  const write = fault === 'TooLong' ? 'Write a shorter password' : 'Write a password there';
+  return fault === 'NoSecret'
+    ? `Create the Secret: ${kubectl(o, `create secret generic ${name} --from-literal=${key}=PASSWORD`)}. Or correct ${passwordSpecField(login)}.`
+    : `${write}: ${patchPasswordCommand(o, login)}. Or correct ${passwordSpecField(login)}.`;
+}
+
+const passwordSpecField = ({ user }: UserWithSecret): string =>
+  user === 'root'
+    ? 'spec.auth.rootPasswordSecret'
+    : `passwordSecret of the user ${quoteIfUnusual(user)} in spec.auth.users`;
+
+const patchPasswordCommand = (o: Observed, { secret: { name, key } }: UserWithSecret): string =>
+  kubectl(o, `patch secret ${name} -p '{"stringData":{"${key}":"PASSWORD"}}'`);
+
+/** One warning for each user whose password is set, and ends with a line break in its Secret. */
+export function lineBreakWarnings(o: Observed): readonly PasswordWarning<'PasswordLineBreak'>[] {
+  const notes = currentAuthNotes(o);
+  const isSet = ({ user, secret }: UserWithSecret) =>
+    notedPasswordVersion(notes, user) === o.auth?.passwords[nameOfPassword(secret)];
+  return usersWithPasswordSecret(o)
+    .filter((login) => observedPasswordFlaws(o, login.secret).includes('LineBreak') && isSet(login))
+    .map((login) => {
+      const impact = isPasswordTrimmed(notes, login.user)
+        ? 'Since an earlier operator, etcd has the password without it: clients that send it cannot log in.'
+        : 'The line break belongs to the password: clients that leave it out cannot log in.';
+      return {
+        reason: 'PasswordLineBreak',
+        message: `The password of user ${quoteIfUnusual(login.user)} in Secret ${login.secret.name} ends with a line break. ${impact}`,
+        action: `Write the password without the line break: ${patchPasswordCommand(o, login)}. Then restart the clients that sent it.`,
+      };
+    });
+}

@@ -1,0 +1,46 @@
+// Status messages for a spec that removes the delegations and also disables authentication. Pure.
+// Danger avoided: without authentication, the certificate of a tenant opens the keys of all others.
+import { formatShortList } from '../../../../values/sentence.ts';
+import { isAuthOn } from '../../assess/auth/auth.ts';
+import { namespacesOfTenants } from '../../assess/auth/tenants.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { wait, type Held } from '../shared/rule.ts';
+
+/**
+ * The advice to rotate the CA before authentication goes off, so that the certificates of former tenants stop working.
+ */
+const replaceCAAdvice =
+  'Replace the CA with an EtcdOperation of type RotateCertificates. Until that is complete, keep spec.auth.enabled true.';
+
+/**
+ * Keeps authentication on while EtcdUsers of other namespaces have users in etcd. The rule `grants` removes them,
+ * because no delegation is left.
+ */
+export function waitForTenants(o: Observed): Held | undefined {
+  const namespaces = namespacesOfTenants(o);
+  if (namespaces.length === 0) return undefined;
+  return wait(
+    'WaitingForAuthentication',
+    `Authentication stays on while EtcdUsers of other namespaces have users in etcd: ${formatShortList(namespaces, 1)}.`,
+    {
+      next: 'The operator removes these users, and then turns authentication off. Their certificates then open all keys.',
+      action: replaceCAAdvice,
+    },
+  );
+}
+
+/**
+ * Warns that certificates of former tenants open all keys while authentication is off. Not where clients need no
+ * certificate: there everybody has all rights.
+ */
+export function formerTenantsWarning(o: Observed) {
+  const { spec, status } = o.cluster;
+  const needsCertificate = spec.tls?.client.mode === 'Require' && spec.tls.client.requireCertificate;
+  if (status?.tenants === undefined || status.auth === undefined || isAuthOn(o) || !needsCertificate) return undefined;
+  return {
+    reason: 'TenantsHaveAllRights',
+    message:
+      'Former EtcdUsers of other namespaces can use all keys: authentication is off, and members still trust the CA of their certificates.',
+    action: replaceCAAdvice,
+  } as const;
+}

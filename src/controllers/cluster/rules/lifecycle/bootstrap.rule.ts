@@ -1,0 +1,263 @@
+// The creation of a cluster: first the PVCs and Pods of all first members, and then all tickets together.
+import { startsEmpty } from '../../../../crd/helpers/from-backup.ts';
+import { formatList, formatShortList } from '../../../../values/sentence.ts';
+import { parseTimeMs, rfc3339 } from '../../../../values/time.ts';
+import { isDNSDown } from '../../assess/dns.ts';
+import { clusterName, hasStarted, latchedClusterID } from '../../assess/identity.ts';
+import { isInMemory } from '../../assess/medium.ts';
+import { memberProblem } from '../../assess/member-problems.ts';
+import { isReadyToStart, isVoter, listedPeers, formatMemberNames } from '../../assess/members.ts';
+import { isBlocked, isNewMemberOverdue } from '../../assess/new-members.ts';
+import { awaitsPlatform, isPodStartOverdue } from '../../assess/pod-start.ts';
+import { isHibernated } from '../../assess/wanted.ts';
+import { joinTicket, bootstrapTicket } from '../../desired/ticket.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { latchStorageUIDs } from '../../steps/claim.ts';
+import type { Bootstrap } from '../../steps/cluster.ts';
+import { createMembersSteps } from '../../steps/member.ts';
+import { touchPod } from '../../steps/pod.ts';
+import type { Step } from '../../steps/step.ts';
+import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
+import { dnsAdvice, dnsCause } from '../outages/dns.ts';
+import { kubectl, clusterResourceRef } from '../shared/commands.ts';
+import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
+import { stallOnTLSFailure } from '../tls/tls.ts';
+
+export const bootstrapRule: Rule = {
+  name: 'bootstrap',
+  does: 'Creates all first members, and starts them together once all are ready.',
+  avoids: 'Two clusters start instead of one, or a member starts on a foreign disk.',
+  decide(o) {
+    if (isHibernated(o)) return undefined;
+    const record = o.cluster.status?.bootstrap;
+    // The rule `restore` starts a cluster that gets data first. Here it would start empty.
+    if (record === undefined || !startsEmpty(record)) return undefined;
+    const members = record.members.map((name) => o.members.find((m) => m.name === name) ?? name);
+    if (members.every((m) => typeof m !== 'string' && hasStarted(m))) return undefined;
+    if (isCreated(o)) return startLateMembers(o, record);
+    return createMissingFirstMembers(o, record, members) ?? startTogether(o, record) ?? waitForStart(o, record);
+  },
+};
+
+/**
+ * Whether the etcd cluster has an ID. From then on, a first member that lost its storage is never created again: it
+ * would start under its old ID, without its data.
+ */
+const isCreated = (o: Observed): boolean => latchedClusterID(o) !== undefined;
+
+/** Creates the objects of bootstrap members that have no storage yet. Stalls if one lost it after it got its ticket. */
+function createMissingFirstMembers(
+  o: Observed,
+  record: Bootstrap,
+  members: readonly (ObservedMember | string)[],
+): RuleVerdict | undefined {
+  const missing = members
+    .filter((m) => typeof m === 'string' || !hasStorage(o, m))
+    .map((m) => (typeof m === 'string' ? m : m.name));
+  const ticketed = o.members.filter((m) => missing.includes(m.name) && m.ticket !== undefined);
+  if (ticketed.length > 0) return stallOnInterruptedBootstrap(o, `${formatMemberNames(ticketed)} lost the disk`);
+  const steps = createMembersSteps(o, missing, { version: record.version, role: 'voter' });
+  return actIfAny(
+    'CreatingMembers',
+    `The operator creates PVCs and Pods of the first members: ${formatShortList(missing)}.`,
+    steps,
+    { next: 'The members start together when all are ready.' },
+  );
+}
+
+/** Whether the member has its PVC, or with storage in memory its Pod. */
+const hasStorage = (o: Observed, m: ObservedMember): boolean =>
+  isInMemory(o, m) ? m.pod !== undefined : m.claim !== undefined;
+
+/**
+ * Stalls for good after a first member has lost its data. The lost member had possibly started, and confirmed writes to
+ * the others. With an empty disk it would have forgotten them.
+ */
+function stallOnInterruptedBootstrap(o: Observed, why: string): RuleVerdict {
+  const claims = o.members.filter((m) => m.claim !== undefined).map((m) => `pvc/${m.name}`);
+  const objects = [clusterResourceRef(o), ...claims];
+  return stalled('BootstrapInterrupted', `The new cluster cannot start: ${why}. No client has written data yet.`, {
+    action: `Run ${kubectl(o, `delete ${objects.join(' ')}`)}, and create the cluster again.`,
+    lacks: 'everything',
+  });
+}
+
+/**
+ * Writes the tickets of all first members. The first one is written only when each member is ready to start, or has its
+ * ticket already.
+ */
+function startTogether(o: Observed, record: Bootstrap): RuleVerdict | undefined {
+  const members = o.members.filter((m) => record.members.includes(m.name));
+  const waiting = members.filter((m) => m.ticket === undefined);
+  const notReady = waiting.filter((m) => !isReadyToStart(m));
+  if (notReady.length > 0) return waitForFirstMembersReady(o, record, notReady);
+  // Before any member can start, the operator notes that names and version are final, and on which disk each one
+  // starts.
+  const steps = [
+    ...(record.startTime === undefined && waiting.length > 0 ? recordStartTimeSteps(o, record) : []),
+    ...waiting.flatMap(latchStorageUIDs),
+    ...waiting.flatMap((m) => initialTicketSteps(o, record, m)),
+  ];
+  return actIfAny(
+    'StartingMembers',
+    `All first members are ready. The operator starts ${formatList(record.members)}.`,
+    steps,
+  );
+}
+
+const recordStartTimeSteps = (o: Observed, record: Bootstrap): Step[] => [
+  { kind: 'RecordBootstrap', bootstrap: { ...record, startTime: rfc3339(o.now) } },
+];
+
+/**
+ * Starts first members that were left out because an operator stopped between two tickets. They never ran, so they join
+ * with the list of the others.
+ */
+function startLateMembers(o: Observed, record: Bootstrap): RuleVerdict | undefined {
+  const late = o.members.filter((m) => record.members.includes(m.name) && isReadyToJoin(m));
+  const steps = late.flatMap((m): Step[] => {
+    const ticket = joinTicket({
+      cluster: clusterName(o),
+      member: m.name,
+      members: listedPeers(o),
+      token: record.token,
+      options: ticketOptions(o, m),
+    });
+    return [...latchStorageUIDs(m), writeTicket(m, ticket), ...touchPod(o, m)];
+  });
+  return actIfAny(
+    'StartingMembers',
+    `The operator starts ${formatMemberNames(late)}. The other members already run.`,
+    steps,
+  );
+}
+
+/** Whether a listed voter has never started, has no ticket, and is ready to start. */
+const isReadyToJoin = (m: ObservedMember): boolean =>
+  isVoter(m) && m.ticket === undefined && !hasStarted(m) && isReadyToStart(m);
+
+/** The steps that write a first member's ticket and notify its kubelet. */
+function initialTicketSteps(o: Observed, { members: names, token }: Bootstrap, m: ObservedMember): Step[] {
+  const members = o.members.filter(({ name }) => names.includes(name));
+  const ticket = bootstrapTicket({
+    cluster: clusterName(o),
+    member: m.name,
+    members,
+    token,
+    options: ticketOptions(o, m),
+  });
+  return [writeTicket(m, ticket), ...touchPod(o, m)];
+}
+
+/** Announces a start without unschedulable members. The rule `first-members` leaves them out. */
+const partialStartMessage =
+  'The cluster starts without members that find no node within 30 s, if at least 3 members are ready.';
+
+/** Waits until all members of a new cluster are ready to start, and stalls if one is overdue. */
+function waitForFirstMembersReady(
+  o: Observed,
+  { members, size }: Bootstrap,
+  notReady: readonly ObservedMember[],
+): RuleVerdict {
+  const message = `${String(members.length - notReady.length)} of ${String(members.length)} first members are ready to start. Waiting for ${formatMembersWithCause(notReady)}.`;
+  const canStartWithout = size > 3 && notReady.some(({ pod }) => pod?.unschedulableSince !== undefined);
+  const next = `${canStartWithout ? partialStartMessage : 'The members start together when all are ready.'} Until then, you can correct everything in the spec.`;
+  const isLate = notReady.some((m) => isNewMemberOverdue(o, m));
+  const advice = isLate || notReady.some((m) => isBlocked(o, m)) ? { action: correctSpecAdvice(o) } : {};
+  const details = { next, ...advice, lacks: ['running members'] } as const;
+  return isLate ? stalled('NewMemberStuck', message, details) : wait('WaitingForMembers', message, details);
+}
+
+/** Waits for the first members to start. After a minute, stalls if it finds a cause. */
+function waitForStart(o: Observed, record: Bootstrap): RuleVerdict {
+  const members = o.members.filter((m) => record.members.includes(m.name) && !hasStarted(m));
+  const problem = isBootstrapOverdue(o, record)
+    ? (stallOnDNS(o) ??
+      stallOnEmptyLogs(o, members) ??
+      stallOnFailingMembers(o, members) ??
+      stallOnUnreachableMembers(o, members))
+    : undefined;
+  if (problem !== undefined) return problem;
+  return wait('WaitingForStart', `The first members are starting. Waiting for ${formatMembersWithCause(members)}.`, {
+    lacks: ['started members'],
+  });
+}
+
+function stallOnDNS(o: Observed): RuleVerdict | undefined {
+  const details = { action: dnsAdvice(o), lacks: ['started members'] } as const;
+  return isDNSDown(o)
+    ? stalled('NewMemberStuck', `The first members find no leader: ${dnsCause}.`, details)
+    : undefined;
+}
+
+/**
+ * Stalls if etcd was killed before it wrote the membership to disk: it then never finds a leader. That is rare, but a
+ * low memory limit does it.
+ */
+function stallOnEmptyLogs(o: Observed, members: readonly ObservedMember[]): RuleVerdict | undefined {
+  const areEmpty = members.every(({ answer }) => !answer.reachable && answer.hasEmptyLog === true);
+  return areEmpty
+    ? stallOnInterruptedBootstrap(o, `${formatMemberNames(members)} ended before etcd had written its first data`)
+    : undefined;
+}
+
+/** Stalls the bootstrap if first members have exited with an error, or stay pending for too long. */
+function stallOnFailingMembers(o: Observed, members: readonly ObservedMember[]): RuleVerdict | undefined {
+  const failed = members.filter((m) => hasFailed(m) || (isPending(m) && isNewMemberOverdue(o, m)));
+  if (failed.length === 0) return undefined;
+  return stalled('NewMemberStuck', `The first members do not start. Waiting for ${formatMembersWithCause(failed)}.`, {
+    next: 'The kubelets try again and again.',
+    action: correctSpecAdvice(o),
+    lacks: ['started members'],
+  });
+}
+
+/**
+ * Whether the container has exited with an error. A member that was corrected has a new Pod, whose container has not
+ * ended yet.
+ */
+const hasFailed = ({ pod }: ObservedMember): boolean => (pod?.container.end?.code ?? 0) !== 0;
+
+const isPending = ({ pod }: ObservedMember): boolean => pod?.container.state === 'pending';
+
+/** Stalls if first members run, but do not answer the operator. Clients can possibly reach them, and write. */
+function stallOnUnreachableMembers(o: Observed, members: readonly ObservedMember[]): RuleVerdict | undefined {
+  const running = members.filter((m) => m.pod?.container.state === 'running' && !m.answer.reachable);
+  // A member answers only with a quorum, and the others can still be pulling their image.
+  if (running.length === 0 || members.some((m) => isStillStarting(o, m))) return undefined;
+  const failure = stallOnTLSFailure(o, running, ['started members']);
+  if (failure !== undefined) return failure;
+  return stalled(
+    'Unreachable',
+    `The first members run, but do not answer the operator: ${formatMembersWithCause(running)}.`,
+    {
+      next: 'The operator continues when they answer.',
+      action: `Find what blocks ports 2379 to 2381 of the Pods: a NetworkPolicy (${kubectl(o, 'get networkpolicies')}), or a missing route.`,
+      lacks: ['started members'],
+    },
+  );
+}
+
+/** Members find each other within seconds. Before that, etcd can exit once or twice. */
+const bootstrapTimeoutMs = 60_000;
+
+const isStillStarting = (o: Observed, m: ObservedMember): boolean =>
+  (awaitsPlatform(m) && !isPodStartOverdue(o, m)) ||
+  Math.abs(o.now - (m.pod?.resources?.startedAt ?? 0)) < bootstrapTimeoutMs;
+
+const isBootstrapOverdue = (o: Observed, { startTime }: Bootstrap): boolean =>
+  startTime !== undefined && o.now - parseTimeMs(startTime) >= bootstrapTimeoutMs;
+
+const correctSpecAdvice = (o: Observed): string =>
+  `Fix what \`status.members\` says, or correct the spec: ${kubectl(o, `edit ${clusterResourceRef(o)}`)}.`;
+
+/**
+ * The names of the members, with their problem if all have the same: a message has room for one only. The status has
+ * that of each member.
+ */
+function formatMembersWithCause(members: readonly ObservedMember[]): string {
+  const [cause = '', ...others] = new Set(members.map(memberProblem));
+  const names = formatMemberNames(members);
+  return others.length === 0 ? `${names} (${cause})` : names;
+}

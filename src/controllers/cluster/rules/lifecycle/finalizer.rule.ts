@@ -1,0 +1,25 @@
+// Our finalizer is on the EtcdCluster exactly while its PVCs are to be deleted with it. It is set before there is any
+// PVC.
+import { deletesPVCs, hasRetentionFinalizer, isClusterBeingDeleted } from '../../assess/wanted.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { act, type Rule, type RuleVerdict } from '../shared/rule.ts';
+
+export const finalizerRule: Rule = {
+  name: 'finalizer',
+  does: 'Sets the finalizer where PVCs are to be deleted with the cluster, and removes it where they stay.',
+  avoids: 'The cluster is deleted before its PVCs are, or its deletion hangs.',
+  decide(o: Observed): RuleVerdict | undefined {
+    const present = deletesPVCs(o);
+    // Kubernetes accepts no new finalizer after the deletion has begun, and the rule `deletion` removes ours.
+    if (isClusterBeingDeleted(o) || present === hasRetentionFinalizer(o)) return undefined;
+    return present
+      ? act(
+          'SettingFinalizer',
+          'The operator sets its finalizer: if the cluster is deleted, its PVCs are deleted first (whenDeleted: Delete).',
+          [{ kind: 'SetFinalizer', present }],
+        )
+      : act('RemovingFinalizer', 'The operator removes its finalizer: no PVC is deleted with the cluster.', [
+          { kind: 'SetFinalizer', present },
+        ]);
+  },
+};

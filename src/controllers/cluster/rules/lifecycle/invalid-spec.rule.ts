@@ -1,0 +1,42 @@
+// Admission checks one edit and not the history, and cannot read every value. The operator checks the rest:
+// src/crd/validate.ts.
+import { areFirstMembersFinal } from '../../assess/identity.ts';
+import { specProblems } from '../../assess/wanted.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { stalled, type Rule } from '../shared/rule.ts';
+
+export const invalidSpecRule: Rule = {
+  name: 'invalid-spec',
+  does: 'Checks what the CRD cannot check, such as the spec against what the members run.',
+  avoids: 'An edit in two steps, or a value that the CRD cannot read, harms the members.',
+  decide(o) {
+    const found = specProblems(o);
+    if (found.length === 0) return undefined;
+    const next = describeConsequence(o);
+    return stalled('InvalidSpec', summarizeProblems(found), { next, action: found.join(' '), lacks: ['valid spec'] });
+  },
+};
+
+/** What the operator does, and leaves undone, until the spec is valid. */
+function describeConsequence(o: Observed): string {
+  if (o.cluster.status?.quorumLoss !== undefined)
+    return 'A recovery of quorum waits until you correct the spec, because it creates members from it.';
+  return areFirstMembersFinal(o)
+    ? 'The operator keeps the members running and repairs them, but applies no change of the spec.'
+    : 'The new cluster does not start until you correct the spec.';
+}
+
+/**
+ * Joins as many problems as fit into one message, by their first sentence, which names the field and the mistake.
+ * `action` has all problems, with their advice.
+ */
+function summarizeProblems(found: readonly string[]): string {
+  const mistakes = found.map((problem) => problem.replace(/(?<=\.) [A-Z].*$/s, ''));
+  const withFirst = (count: number): string => {
+    const more = count < found.length ? [`And ${String(found.length - count)} more.`] : [];
+    return ['The spec is invalid:', ...mistakes.slice(0, count), ...more].join(' ');
+  };
+  return mistakes.map((_, i) => withFirst(i + 1)).findLast(({ length }) => length <= maxMessageLength) ?? withFirst(1);
+}
+
+const maxMessageLength = 200;

@@ -1,0 +1,108 @@
+// Labels and annotations of existing objects follow the spec. New objects have them from the start. A member that is to
+// be removed, or was removed, keeps its metadata: the PVC then still says what the member was. The rules for Services
+// also update the labels of Services.
+import { annotations } from '../../../../crd/labels.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { userFieldsOfClaim } from '../../desired/claim.ts';
+import { memberLabels, ticketName } from '../../desired/names.ts';
+import { userFieldsOfPod } from '../../desired/pod.ts';
+import { fieldNamesAnnotation, removedFields, withInherited, type UserFields } from '../../desired/user-fields.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import { unreservedMetadata, type LabelsAndAnnotations } from '../../observed/metadata.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { MetadataStep } from '../../steps/objects.ts';
+import { stepTargetOf, type Step } from '../../steps/step.ts';
+import { actIfAny, withLowPriority, type Rule } from '../shared/rule.ts';
+
+export const metadataRule: Rule = {
+  name: 'metadata',
+  does: 'Keeps labels and annotations of PVCs, Pods, ConfigMaps and the PodDisruptionBudget as in the spec. No member restarts.',
+  avoids: 'The operator or clients no longer find a PVC or a Pod whose labels were removed.',
+  decide: (o) =>
+    withLowPriority(reconcileClaimMetadata(o) ?? reconcilePodMetadata(o) ?? reconcileTicketAndBudgetMetadata(o)),
+};
+
+function reconcileClaimMetadata(o: Observed) {
+  const fields = userFieldsOfClaim(o.cluster.spec);
+  const steps = membersWithManagedMetadata(o).flatMap(({ name, claim }) =>
+    applyMetadataSteps({ on: 'Claim', name, live: claim, fields, own: lostLabels(o, name, claim) }),
+  );
+  return actIfAny(
+    'LabelingPVCs',
+    `The operator updates labels and annotations of PVCs: ${formatStepTargets(steps)}.`,
+    steps,
+  );
+}
+
+/** Plans the updates of labels and annotations on the members' Pods, which need no restart. */
+function reconcilePodMetadata(o: Observed) {
+  const fields = userFieldsOfPod(clusterName(o), o.cluster.spec);
+  const steps = membersWithManagedMetadata(o).flatMap(({ name, pod }) =>
+    applyMetadataSteps({ on: 'Pod', name, live: pod, fields, own: lostLabels(o, name, pod) }),
+  );
+  return actIfAny(
+    'LabelingPods',
+    `The operator updates labels and annotations of Pods, without a restart: ${formatStepTargets(steps)}.`,
+    steps,
+  );
+}
+
+/** The operator's own labels for an object that has lost one of them; otherwise none. */
+const lostLabels = (o: Observed, member: string, live: { unlabelled?: true } | undefined) =>
+  live?.unlabelled === true ? memberLabels(clusterName(o), member) : {};
+
+function reconcileTicketAndBudgetMetadata(o: Observed) {
+  const fields = withInherited(clusterName(o));
+  const { name } = clusterName(o);
+  const steps = [
+    ...membersWithManagedMetadata(o).flatMap((m) =>
+      applyMetadataSteps({ on: 'Ticket', name: ticketName(m.name), live: m.ticket, fields }),
+    ),
+    ...applyMetadataSteps({ on: 'Budget', name, live: budgetMetadataOf(o), fields }),
+  ];
+  const what = 'ConfigMaps and the PodDisruptionBudget';
+  return actIfAny(
+    'LabelingObjects',
+    `The operator updates labels and annotations of ${what}: ${formatStepTargets(steps)}.`,
+    steps,
+  );
+}
+
+/** The members whose metadata follows the spec: those without a removal note. */
+const membersWithManagedMetadata = (o: Observed): readonly ObservedMember[] =>
+  o.members.filter(({ latch }) => latch.removed === undefined);
+
+/** UID, labels and annotations of the live PodDisruptionBudget, without the reserved ones. */
+const budgetMetadataOf = ({ budget }: Observed): LiveMetadata | undefined =>
+  budget && { uid: budget.metadata?.uid ?? '', ...unreservedMetadata(budget) };
+
+const formatStepTargets = (steps: readonly Step[]): string => formatShortList(steps.map(stepTargetOf));
+
+interface MetadataTarget extends Pick<MetadataStep, 'on' | 'name'> {
+  readonly live: LiveMetadata | undefined;
+  readonly fields: UserFields;
+  /** The labels by which the operator and Services find the object, if one was removed or changed. */
+  readonly own?: NonNullable<LabelsAndAnnotations['labels']>;
+}
+
+interface LiveMetadata extends LabelsAndAnnotations {
+  readonly uid: string;
+  readonly deleting?: boolean;
+}
+
+function applyMetadataSteps({ on, name, live, fields, own = {} }: MetadataTarget): MetadataStep[] {
+  if (live === undefined || live.deleting === true) return [];
+  const { uid, labels = {}, annotations: notes = {} } = live;
+  const wanted = { ...fields.annotations, ...fieldNamesAnnotation(fields) };
+  const isSame = notes[annotations.given] === wanted[annotations.given] && Object.keys(own).length === 0;
+  if (isSame && containsAllEntries(labels, fields.labels) && containsAllEntries(notes, wanted)) return [];
+  const metadata = { labels: { ...fields.labels, ...own }, annotations: wanted };
+  const without = removedFields(notes[annotations.given], fields);
+  return [{ kind: 'ApplyMetadata', on, name, uid, metadata, without }];
+}
+
+const containsAllEntries = (
+  live: NonNullable<LabelsAndAnnotations['labels']>,
+  wanted: NonNullable<LabelsAndAnnotations['labels']>,
+): boolean => Object.entries(wanted).every(([name, value]) => live[name] === value);

@@ -1,0 +1,48 @@
+// While a cluster is paused, the operator changes nothing and repairs nothing. It only undoes its own withdrawal of a
+// member from the client Service, which would otherwise last as long as the pause.
+import { annotations, isPausedByAnnotation } from '../../../../crd/labels.ts';
+import { latchedClusterID } from '../../assess/identity.ts';
+import { formatMemberNames } from '../../assess/members.ts';
+import { isStandbyCluster } from '../../assess/standby/standby.ts';
+import { isHibernated, isPaused } from '../../assess/wanted.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { replacementOf } from '../../observed/standby/fence.ts';
+import { readinessGateSteps } from '../membership/readiness.ts';
+import { kubectl, clusterResourceRef } from '../shared/commands.ts';
+import { actIfAny, wait, type Act, type Rule } from '../shared/rule.ts';
+
+export const pauseRule: Rule = {
+  name: 'pause',
+  does: 'Stops all changes while `spec.paused` or the annotation is true. Returns withdrawn members to the Service.',
+  avoids: 'Two parties change one cluster at the same time.',
+  decide(o) {
+    if (!isPaused(o)) return undefined;
+    const how = isPausedByAnnotation(o.cluster)
+      ? `run ${kubectl(o, `annotate ${clusterResourceRef(o)} ${annotations.paused}-`)}`
+      : 'set spec.paused to false';
+    const isOut = !o.membership.known && latchedClusterID(o) !== undefined && !isHibernated(o) && !isStandbyCluster(o);
+    const message = isOut
+      ? 'The cluster accepts no writes, and the operator does not repair it, because the cluster is paused.'
+      : 'The cluster is paused: the operator changes nothing and repairs nothing.';
+    const action = `To continue, ${how}.${restoreWarning(o)}`;
+    return returnWithdrawnMembers(o) ?? wait('Paused', message, { action, lacks: 'everything' });
+  },
+};
+
+/** Opens the readiness gates that were closed for a restart, removal or defragmentation, of members that can serve. */
+function returnWithdrawnMembers(o: Observed): Act | undefined {
+  const withdrawn = o.members.filter(({ pod }) => (pod?.stoppingSince ?? pod?.withdrawnAt) !== undefined);
+  const message = `The operator returns ${formatMemberNames(withdrawn)} to the client Service, because the cluster is paused.`;
+  const act = actIfAny(
+    'UpdatingPods',
+    message,
+    withdrawn.flatMap((m) => readinessGateSteps(o, m)),
+  );
+  return act && { ...act, lacks: 'everything' };
+}
+
+/** The warning that a Restore waits in the source of a cutover. Empty otherwise. */
+const restoreWarning = (o: Observed): string =>
+  o.restoreAsked === undefined || replacementOf(o) === undefined
+    ? ''
+    : ` EtcdOperation ${o.restoreAsked.operation} then makes this cluster writable beside the one that has taken over. To prevent that, delete it first.`;

@@ -1,0 +1,215 @@
+// Each member that has a PVC gets a Pod: also after a cold start, an eviction or a deleted Pod. A new Pod cannot start
+// a second cluster, because the ticket decides how etcd starts.
+import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
+import { isCrashLooping, isDownInCrashLoop } from '../../assess/crashes.ts';
+import { mayHavePod } from '../../assess/data.ts';
+import { isQuorumDown } from '../../assess/down.ts';
+import { hasStarted, isFormerMember, isNewMember, wasKnown } from '../../assess/identity.ts';
+import { isInMemory } from '../../assess/medium.ts';
+import { isReadyToStart, formatMemberNames, presumedVoters } from '../../assess/members.ts';
+import { isBlocked } from '../../assess/new-members.ts';
+import { differsFromSpecAt, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
+import { isColdStart } from '../../assess/starts.ts';
+import { currentTLS, hasCertificates } from '../../assess/tls.ts';
+import { followsSpec } from '../../assess/trial.ts';
+import { versionWithoutQuorum } from '../../assess/version-rollback.ts';
+import { isHibernated, specProblems } from '../../assess/wanted.ts';
+import type { Role } from '../../desired/names.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { replacementOf } from '../../observed/standby/fence.ts';
+import { latchStep } from '../../steps/claim.ts';
+import { createPodStep, stepsToUpdate } from '../../steps/member.ts';
+import { deletePod } from '../../steps/pod.ts';
+import { stepTargetOf, type Step } from '../../steps/step.ts';
+import { renewTicket } from '../../steps/ticket.ts';
+import {
+  areAllMembersScheduled,
+  isSurplusLearner,
+  isYetToJoin,
+  versionForNewMember,
+  unschedulableMembers,
+} from '../membership/new-members.ts';
+import { vacatingMemberNames } from '../membership/placement.ts';
+import { act, actIfAny, wait, withLowPriority, type Rule } from '../shared/rule.ts';
+import { explainStuckPods } from '../shared/terminating.ts';
+import { versionAllowedNow } from '../versions/version-gate.ts';
+
+export const podsRule: Rule = {
+  name: 'pods',
+  does: 'Creates missing Pods, and replaces Pods that have ended or cannot run, also without quorum.',
+  avoids: 'A cluster stays down because it is down, or a member runs on the disk of another one.',
+  // The rule `replaced` lets a restore go on, which must not start the old members.
+  decide: (o) =>
+    isHibernated(o) || replacementOf(o) !== undefined
+      ? undefined
+      : (deleteFinishedPod(o) ??
+        preemptNewMembers(o) ??
+        recreateFailingPods(o) ??
+        createMissingPods(o) ??
+        waitForTerminatingPods(o)),
+};
+
+/**
+ * Deletes a Pod that has ended for good, for example by an eviction: it never restarts, and keeps its name. Where its
+ * PVC is being deleted, the Pod stays: the data would be lost with it.
+ */
+function deleteFinishedPod(o: Observed) {
+  const ended = o.members.find(
+    (m) => m.pod?.finished === true && !m.pod.deleting && m.claim?.deleting !== true && !isFormerMember(o, m),
+  );
+  if (ended?.pod === undefined) return undefined;
+  const { message } = ended.pod.container;
+  const why = message === '' ? '' : ` (${message.replace(/\.+$/, '')})`;
+  return act('DeletingEndedPod', `The Pod of ${ended.name} has ended${why}. The operator replaces the Pod.`, [
+    { kind: 'DeletePod', member: ended.name, uid: ended.pod.uid },
+  ]);
+}
+
+/**
+ * Deletes the Pods of new members while an established member lacks room, on a node or in a quota. A new member can
+ * have taken that room, and can never join without the other. It keeps its PVC, and gets another Pod when every
+ * established member is scheduled.
+ */
+function preemptNewMembers(o: Observed) {
+  const waiting = unschedulableMembers(o);
+  if (waiting.length === 0) return undefined;
+  const steps = o.members.filter((m) => isYetToJoin(o, m)).flatMap(deletePod);
+  const names = formatShortList(steps.map(stepTargetOf));
+  return actIfAny(
+    'MakingRoom',
+    `The operator deletes the Pods of new members, because ${formatMemberNames(waiting)} possibly needs their place: ${names}.`,
+    steps,
+  );
+}
+
+/**
+ * Gives failing Pods the current spec. If no member runs the spec of a failing Pod, a later change of the spec can
+ * help: a fixed image, a smaller request, a removed flag. Replacing such Pods costs nothing, because none of them
+ * works, and it needs no quorum. If another member runs the same spec, the spec is not the cause, and the Pod keeps it:
+ * a failing Pod of the new spec would look like a fault of the new spec. But a Pod that the quorum needs always gets
+ * the spec: no rollout would bring it.
+ */
+function recreateFailingPods(o: Observed) {
+  if (specProblems(o).length > 0) return undefined;
+  const failing = o.members.filter(
+    (m) =>
+      (isFailing(m) || isDownInCrashLoop(o, m)) &&
+      (isUnreadyNewMember(o, m) || isSpecRunningNowhere(o, m) || blocksQuorum(o, m)),
+  );
+  const steps = failing.flatMap((m) => updateFailingPodSteps(o, m));
+  const names = formatShortList([...new Set(steps.map(stepTargetOf))]);
+  return actIfAny(
+    'RecreatingPods',
+    `The spec has changed, so the operator replaces Pods that do not run: ${names}.`,
+    steps,
+  );
+}
+
+/** Whether no member runs with the spec of this Pod, so that the spec can be the cause of its failure. */
+const isSpecRunningNowhere = (o: Observed, m: ObservedMember): boolean =>
+  (mayHavePod(o, m) || isInMemory(o, m)) && !o.members.some((other) => runsWithSameSpec(o, other, m));
+
+/** Whether the member does not start by itself, and too few others run for a quorum. */
+const blocksQuorum = (o: Observed, m: ObservedMember): boolean =>
+  (mayHavePod(o, m) || isInMemory(o, m)) &&
+  (isCrashLooping(o, m) || isBlocked(o, m)) &&
+  presumedVoters(o).includes(m) &&
+  isQuorumDown(o);
+
+/** The steps that give a failing Pod the current spec and version, unless that would lose data in memory. */
+function updateFailingPodSteps(o: Observed, m: ObservedMember): Step[] {
+  if (!followsSpec(o, m.name)) return [];
+  const version = isNewMember(o, m) ? versionForNewMember(o) : (versionWithoutQuorum(o, m) ?? versionAllowedNow(o, m));
+  // Another image keeps the Pod, and with it the data in memory.
+  if (version === undefined || (isInMemory(o, m) && !isNewMember(o, m) && needsNewPod(o, m, version))) return [];
+  return differsFromSpecAt(o, m, version)
+    ? [...latchRollback(o, m, version), ...stepsToUpdate(o, m, version, deletePod)]
+    : [];
+}
+
+/** The step that records a rollback to an older minor, so that it can be undone. */
+function latchRollback(o: Observed, m: ObservedMember, version: string): Step[] {
+  const { version: own = version, rolledBackFrom } = m.latch;
+  const isNew = !o.membership.known && isMinorAbove(own, version) && rolledBackFrom !== own;
+  return isNew ? latchStep(m, { rolledBackFrom: own }) : [];
+}
+
+/**
+ * Whether a new member lacks a node, a volume or an image. That others run with the same spec proves nothing: they run
+ * elsewhere.
+ */
+const isUnreadyNewMember = (o: Observed, m: ObservedMember): boolean =>
+  isNewMember(o, m) && !isReadyToStart(m) && (mayHavePod(o, m) || isInMemory(o, m));
+
+/** Whether the member `other` runs outside of a crash loop, and has the same spec as `m`. */
+const runsWithSameSpec = (o: Observed, other: ObservedMember, m: ObservedMember): boolean =>
+  other.pod?.container.state === 'running' && !isCrashLooping(o, other) && hasSameSpec(other, m);
+
+/** Whether the member's Pod is pending, has exited, or waits for a ticket that does not exist, and so has never run. */
+const isFailing = ({ pod, ticket }: ObservedMember): boolean =>
+  pod !== undefined &&
+  !pod.deleting &&
+  (['pending', 'exited'].includes(pod.container.state) ||
+    (pod.container.state === 'awaitsTicket' && ticket === undefined));
+
+/**
+ * Creates the missing Pods of members. If all Pods are missing, they are sometimes created one after another. The first
+ * ones then start without the check at boot as well.
+ */
+function createMissingPods(o: Observed) {
+  const missing = o.members.filter(
+    (m) =>
+      m.pod === undefined &&
+      mayHavePod(o, m) &&
+      !isSurplusLearner(o, m) &&
+      hasCertificates(o, currentTLS(m)) &&
+      (areAllMembersScheduled(o) || !isYetToJoin(o, m)),
+  );
+  // The canary is last: if Kubernetes refuses its Pod, no later step runs.
+  missing.sort((a, b) => Number(followsSpec(o, a.name)) - Number(followsSpec(o, b.name)));
+  const starting = o.members.filter((m) => m.pod?.container.state === 'pending' && isColdStart(o, m));
+  const vacating = missing.length === 0 ? [] : vacatingMemberNames(o);
+  const steps = [
+    ...starting.flatMap((m) => renewTicket(o, m)),
+    ...missing.flatMap((m): Step[] =>
+      m.latch.version === undefined
+        ? []
+        : [
+            ...renewTicket(o, m),
+            createPodStep(o, { member: m.name, version: m.latch.version, role: initialRoleOf(m), vacating }),
+          ],
+    ),
+  ];
+  const names = formatShortList([...new Set(steps.map(stepTargetOf))]);
+  const which =
+    steps.length > 0 && missing.every((m) => !wasKnown(m))
+      ? 'Pods of new members'
+      : 'missing Pods, with the same PVCs as before';
+  const doing = actIfAny('CreatingPods', `The operator creates ${which}: ${names}.`, steps);
+  // If a quota refuses them, other new members that are ready join meanwhile. First members start together.
+  const areNew = missing.length > 0 && missing.every((m) => isYetToJoin(o, m));
+  return areNew || isQuotaHeldByLearner(o) ? withLowPriority(doing) : doing;
+}
+
+/** Whether a Pod was refused while a surplus learner has one. The removal of that learner goes first, to free quota. */
+const isQuotaHeldByLearner = (o: Observed): boolean =>
+  o.refused?.plan === 'CreatingPods' && o.members.some((m) => m.pod !== undefined && isSurplusLearner(o, m));
+
+/** The role label of a new Pod. The members of a standby are voters from the start. */
+const initialRoleOf = (m: ObservedMember): Role =>
+  m.listed?.isLearner === false || (m.listed === undefined && (hasStarted(m) || m.latch.standby !== undefined))
+    ? 'voter'
+    : 'learner';
+
+/** Waits for deleted member Pods to end, and explains those that are stuck on a dead node. */
+function waitForTerminatingPods(o: Observed) {
+  const ending = o.members.filter((m) => m.pod?.deleting === true && (m.listed !== undefined || mayHavePod(o, m)));
+  if (ending.length === 0) return undefined;
+  const names = formatMemberNames(ending);
+  return wait('WaitingForDeletedPods', `Deleted Pods are still terminating: ${names}.`, {
+    ...(ending.some((m) => mayHavePod(o, m)) ? { next: 'The operator then creates new Pods.' } : {}),
+    ...explainStuckPods(o, ending),
+  });
+}

@@ -1,0 +1,34 @@
+// An admission policy, which is installed beside the operator, enforces `deletionProtection`. The operator only says
+// where it is missing.
+import { protectionPolicy } from '../../../../crd/labels.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
+
+export const protectionRule: Rule = {
+  name: 'protection',
+  does: 'Says where `deletionProtection` is true and nothing enforces it.',
+  avoids: 'A user believes that a cluster is protected.',
+  decide(o: Observed): RuleVerdict | undefined {
+    if (!o.cluster.spec.deletionProtection || o.protection === 'enforced') return undefined;
+    return o.protection === 'absent' ? protectionMissing : protectionUnknown;
+  },
+};
+
+const protectionMissing = wait(
+  'ProtectionMissing',
+  'The cluster is not protected against deletion: the ValidatingAdmissionPolicy of the operator or its binding is not installed.',
+  {
+    action:
+      'Install the policy: run `kubectl apply -k manifests/policy`, or set deletionProtection.enabled=true in the Helm chart.',
+  },
+);
+
+const policyLabelSelectors = Object.entries(protectionPolicy).map((label) => label.join('='));
+
+const protectionUnknown = wait(
+  'ProtectionUnknown',
+  'Deletion protection is unknown: the operator is not allowed to read ValidatingAdmissionPolicies.',
+  {
+    action: `Check it: \`kubectl get validatingadmissionpolicy,validatingadmissionpolicybinding -l ${policyLabelSelectors.join()}\`.`,
+  },
+);

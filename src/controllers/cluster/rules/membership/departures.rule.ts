@@ -1,0 +1,320 @@
+// Removes voters. Those that never come back leave when a replacement is ready. Those that still serve leave when
+// enough others vote. Each removal changes quorum, so all checks are about the cluster after it.
+import { failuresTolerated, mayRemoveVoter, quorumSize } from '../../../../etcd/quorum.ts';
+import { isAlarmRaised } from '../../assess/alarms.ts';
+import { isAnnouncingVoter } from '../../assess/announcement.ts';
+import { otherUnhealthyVoters } from '../../assess/comparison.ts';
+import { disconnectedWithout, isDisconnected } from '../../assess/connections.ts';
+import { formatMembersNotInState } from '../../assess/member-problems.ts';
+import {
+  healthyVoters,
+  isHealthy,
+  isLearner,
+  isOnDeadNode,
+  isVoter,
+  leaderOf,
+  formatMemberNames,
+  voterCount,
+  noLeaderMessage,
+} from '../../assess/members.ts';
+import {
+  newMembersAwaitingTicket,
+  learnerOf,
+  mayAddLearnerNow,
+  mayPromoteNow,
+  newMembers,
+  availableReplacements,
+} from '../../assess/new-members.ts';
+import { isOutdated } from '../../assess/outdated.ts';
+import { areSidecarsProven, describeUnprovenSidecar } from '../../assess/sidecars.ts';
+import { leadsTimer, timerStartedAt } from '../../assess/timers.ts';
+import { wantedSize } from '../../assess/wanted.ts';
+import { isQuarantined } from '../../observed/latch.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { latchStep } from '../../steps/claim.ts';
+import { removedMemberSteps } from '../../steps/member.ts';
+import { setRole } from '../../steps/pod.ts';
+import type { Step } from '../../steps/step.ts';
+import {
+  corruptVoters,
+  isLearnerDataSuspect,
+  areNewMembersUnschedulable,
+  isRemovedBeforeReplacement,
+} from '../integrity/corrupt.ts';
+import { actIfAny, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
+import { transferLeadershipBefore } from './leader-transfer.ts';
+import {
+  departureClause,
+  leavingMembers,
+  departureOf,
+  isPermanentlyLost,
+  removalReasonFor,
+  stayingVoters,
+} from './leaving.ts';
+import { withdrawBeforeStop } from './withdrawal.ts';
+
+export const departuresRule: Rule = {
+  name: 'departures',
+  does: 'Removes voters that are lost, replaced or not needed, when quorum is safe without them.',
+  avoids: 'A removal costs quorum, or data is given up before its replacement has it.',
+  decide(o) {
+    if (!o.membership.known) return undefined;
+    const verdict =
+      cancelRemovals(o) ??
+      removeLostVoter(o) ??
+      (corruptVoters(o).length > 0 ? removeCorruptVoter(o) : removeServingVoter(o));
+    return verdict?.kind === 'act' ? verdict : (relabelAsVoters(o) ?? verdict);
+  },
+};
+
+/**
+ * Clears the removal note of members that no longer have to leave. Otherwise a later removal by hand would look like
+ * one by the operator.
+ */
+function cancelRemovals(o: Observed): RuleVerdict | undefined {
+  const kept = o.members.filter(
+    (m) => m.listed !== undefined && m.latch.removed !== undefined && !leavingMembers(o).has(m),
+  );
+  const steps = kept.flatMap((m) => latchStep(m, {}).map((step) => ({ ...step, keep: true as const })));
+  return actIfAny(
+    'KeepingMembers',
+    `The operator keeps ${formatMemberNames(kept)}, because the reason for the removal has ended.`,
+    steps,
+  );
+}
+
+/** Removes a voter that never comes back, once its replacement is ready and quorum does not need it. */
+function removeLostVoter(o: Observed): RuleVerdict | undefined {
+  const lost = o.members.filter((m) => isVoter(m) && isPermanentlyLost(o, m));
+  const [first, ...others] = lost;
+  if (first === undefined) return undefined;
+  if (canRemoveLostNow(o)) {
+    const spared = lost.find((m) => hasQuorumWithout(o, m));
+    return spared === undefined ? waitForQuorum(o, first) : removeVoter(o, spared);
+  }
+  if (availableReplacements(o).length > 0) return undefined;
+  return waitForReplacement(o, first, others, `The operator removes ${first.name} when the replacement is ready.`);
+}
+
+/**
+ * The wait until a new member is ready to replace the voter `first`. Its message has the cause for that voter only, and
+ * just names the others.
+ */
+function waitForReplacement(
+  o: Observed,
+  first: ObservedMember,
+  others: readonly ObservedMember[],
+  next: string,
+): RuleVerdict {
+  const ready = newMembersAwaitingTicket(o);
+  const coming = newMembers(o).filter((m) => !ready.includes(m));
+  const lacks = coming.length === 0 ? '' : ` ${formatMembersNotInState('ready', o, coming)}.`;
+  return wait('WaitingForReplacement', `${first.name} must be replaced${departureClause(o, first)}.${lacks}`, {
+    next: others.length === 0 ? next : `${next} Then the operator replaces ${formatMemberNames(others)}.`,
+  });
+}
+
+/**
+ * Whether the other voters are a quorum. Only those that are seen to run count: a member without a PVC that the
+ * operator cannot reach possibly still runs, and the others need it.
+ */
+function hasQuorumWithout(o: Observed, m: ObservedMember): boolean {
+  const rest = o.members.filter((other) => isVoter(other) && other !== m);
+  return failuresTolerated(rest.length, rest.filter((other) => isSeenToRun(o, other)).length) >= 0;
+}
+
+/**
+ * Whether the member is healthy, or a healthy voter reports a connection to it. A voter still reports a peer on a lost
+ * node as connected, so that does not count.
+ */
+const isSeenToRun = (o: Observed, m: ObservedMember): boolean =>
+  isHealthy(m) || (!isOnDeadNode(o, m) && healthyVoters(o).some((v) => isDisconnected(o, v, m) === false));
+
+function waitForQuorum(o: Observed, m: ObservedMember): RuleVerdict {
+  const down = o.members.filter((other) => isVoter(other) && other !== m && !isSeenToRun(o, other));
+  const message = `Quorum possibly still needs ${m.name}, because ${formatMembersNotInState('healthy', o, down)}.`;
+  return wait('WaitingForVoters', message, { next: describePendingRemoval(o, m, 'enough other voters are healthy') });
+}
+
+/**
+ * Whether a lost voter may be removed now: its replacement is ready, or none is needed. If voters are missing anyway,
+ * ready members fill these places first. But not if etcd accepts no member, because too many are down: then the lost
+ * member must leave first.
+ */
+function canRemoveLostNow(o: Observed): boolean {
+  if (voterCount(o) > wantedSize(o)) return true;
+  const ready = availableReplacements(o).length;
+  if (ready === 0) return false;
+  const places = Math.max(0, wantedSize(o) - voterCount(o));
+  if (ready > places) return true;
+  return learnerOf(o) === undefined ? !mayAddLearnerNow(o) : !mayPromoteNow(o);
+}
+
+/** Removes a voter with wrong data when that is safe. It goes before members that leave for other reasons. */
+function removeCorruptVoter(o: Observed): RuleVerdict | undefined {
+  const [first, ...others] = [...corruptVoters(o)].sort(byRemovalOrder(o));
+  // The rules for learners first remove a learner that received wrong data. Later, nothing would show that its data is
+  // wrong.
+  const hasCopy = o.members.some(isLearner) && isLearnerDataSuspect(o);
+  if (first === undefined || hasCopy) return undefined;
+  const unwell = otherUnhealthyVoters(o, corruptVoters(o));
+  if (unwell.length > 0)
+    return wait(
+      'WaitingForVoters',
+      `The cluster still needs ${first.name}, because ${formatMembersNotInState('healthy', o, unwell)}.`,
+      {
+        next: describePendingRemoval(o, first, 'the others are healthy'),
+      },
+    );
+  if (!isReplacementReady(o, first))
+    return waitForReplacement(
+      o,
+      first,
+      others,
+      `${first.name} leaves when the new member ${replacementConditionClause(o, first)}.`,
+    );
+  return (
+    waitIfRemovalUnsafe(o, first) ??
+    transferLeadershipBefore(o, first, 'is removed') ??
+    waitForNewLeader(o, first) ??
+    removeVoter(o, first)
+  );
+}
+
+/** Whether the replacement of a corrupt voter is far enough for its removal, or cannot be waited for. */
+function isReplacementReady(o: Observed, m: ObservedMember): boolean {
+  if (voterCount(o) > wantedSize(o)) return true;
+  // Until the wrong member has left, the alarm stops all writes.
+  if (isRemovedBeforeReplacement(o, m))
+    return availableReplacements(o).length > 0 || areNewMembersUnschedulable(o) || isAlarmRaised(o, 'CORRUPT');
+  // The cluster grows: its successor votes already if three others do.
+  return voterCount(o) < wantedSize(o) && stayingVoters(o).length >= 3;
+}
+
+/** What the replacement must be before the corrupt voter leaves, as the end of a sentence. */
+const replacementConditionClause = (o: Observed, m: ObservedMember): string =>
+  isRemovedBeforeReplacement(o, m) ? 'is ready' : 'is a voter';
+
+/**
+ * Postpones a voter's removal by one observation after a leader change: a write can still be on its way to the old
+ * leader.
+ */
+function waitForNewLeader(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const leader = leaderOf(o);
+  if (leader === undefined || timerStartedAt(o, leadsTimer(leader)) !== undefined) return undefined;
+  return wait('WaitingForLeader', `${leader.name} has just become the leader.`, {
+    next: describePendingRemoval(o, m, 'the others have seen that'),
+  });
+}
+
+/** Removes a leaving voter that still serves, once there are more voters than wanted. */
+function removeServingVoter(o: Observed): RuleVerdict | undefined {
+  const serving = [...leavingMembers(o).keys()]
+    .filter((m) => isVoter(m) && !isPermanentlyLost(o, m))
+    .sort(byRemovalOrder(o));
+  const [first, ...others] = serving;
+  if (first === undefined) return undefined;
+  if (voterCount(o) <= wantedSize(o))
+    return waitForReplacement(o, first, others, `${first.name} stays a member until the replacement is a voter.`);
+  // Until the budget has noticed the withdrawal, a drain can evict any minority. One member must serve even then.
+  const surplus = serving.slice(0, Math.min(voterCount(o) - wantedSize(o), quorumSize(voterCount(o)) - 1));
+  return (
+    waitIfRemovalUnsafe(o, first) ??
+    waitForSidecars(o, first) ??
+    transferLeadershipBefore(o, first, 'is removed') ??
+    withdrawBeforeStop(o, surplus, 'removal') ??
+    removeVoter(o, first)
+  );
+}
+
+/** Keeps a member that serves clients until its successor has shown that its sidecars work. */
+function waitForSidecars(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const next = stayingVoters(o).find((each) => !areSidecarsProven(o, each) && !isOutdated(o, each));
+  if (next === undefined || !areSidecarsProven(o, m)) return undefined;
+  return wait(
+    'WaitingForVoters',
+    `No voter can leave before ${next.name} is ready: ${describeUnprovenSidecar(o, next) ?? ''}.`,
+    {
+      next: describePendingRemoval(o, m, 'the sidecars of the others work'),
+    },
+  );
+}
+
+const describePendingRemoval = (o: Observed, m: ObservedMember, when: string): string =>
+  `${m.name} must leave${departureClause(o, m)}. The operator removes it when ${when}.`;
+
+/** Comparator for removals: unhealthy members first, the leader last. */
+const byRemovalOrder = (o: Observed) => (a: ObservedMember, b: ObservedMember) =>
+  removalOrderOf(o, a) - removalOrderOf(o, b);
+/** The sort key of a leaving voter; the lowest is removed first. */
+const removalOrderOf = (o: Observed, m: ObservedMember): number => Number(isHealthy(m)) + 2 * Number(leaderOf(o) === m);
+
+/** Waits if the remaining voters would lack a healthy, connected quorum, or a new voter has never served clients. */
+function waitIfRemovalUnsafe(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const announcing = o.members.filter((each) => isAnnouncingVoter(o, each));
+  if (announcing.length > 0)
+    return wait(
+      'WaitingForVoters',
+      `No voter can leave yet, because ${formatMembersNotInState('ready', o, announcing)}.`,
+      {
+        next: describePendingRemoval(o, m, 'all new voters serve clients'),
+      },
+    );
+  const count = { voters: voterCount(o), healthy: healthyVoters(o).length };
+  if (!mayRemoveVoter(count, isHealthy(m))) {
+    const unhealthy = o.members.filter((each) => each !== m && isVoter(each) && !isHealthy(each));
+    const message = `Quorum still needs ${m.name}, because ${formatMembersNotInState('healthy', o, unhealthy)}.`;
+    return wait('WaitingForVoters', message, { next: describePendingRemoval(o, m, 'more voters are healthy') });
+  }
+  const apart = isHealthy(m) ? disconnectedWithout(o, m) : [];
+  if (apart.length === 0) return undefined;
+  const message = `Without ${m.name}, ${formatMemberNames(apart)} would have no connection to a quorum.`;
+  return wait('WaitingForConnections', message, { next: describePendingRemoval(o, m, 'the others are connected') });
+}
+
+/** Removes the voter from etcd. The reason is noted on the PVC first: it decides later whether the PVC is deleted. */
+function removeVoter(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const via = leaderOf(o)?.name;
+  const leaving = departureOf(o, m);
+  if (via === undefined || m.listed === undefined || leaving === undefined)
+    return wait('WaitingForLeader', `The operator cannot remove ${m.name} yet, because ${noLeaderMessage(o)}.`);
+  const removed = removalReasonFor(leaving);
+  const note = [...(m.latch.removed === removed ? [] : latchStep(m, { removed })), ...relabelAsLearner(m)];
+  const left = voterCount(o) - 1;
+  const remain = left === 1 ? '1 voter remains' : `${String(left)} voters remain`;
+  return actIfAny(
+    'RemovingVoter',
+    `The operator removes ${m.name}${departureClause(o, m)}. ${remain}.`,
+    [...note, { kind: 'RemoveVoter', member: m.name, memberID: m.listed.id, via }, ...stopRemoved(o, m)],
+    isQuarantined({ removed }) ? { next: `The PVC ${m.name} stays.` } : {},
+  );
+}
+
+/**
+ * Deletes the Pod of a removed follower at once: its etcd exits, and the kubelet would restart it. The rule `leftovers`
+ * does that for a leader, which still has to tell the others of the commit, and while any data is in doubt.
+ */
+const stopRemoved = (o: Observed, m: ObservedMember): Step[] =>
+  isHealthy(m) && leaderOf(o) !== m && corruptVoters(o).length === 0 && !isAlarmRaised(o, 'CORRUPT')
+    ? removedMemberSteps(m)
+    : [];
+
+/**
+ * Takes the member out of the PodDisruptionBudget and of the Services before its removal. While its process ends, the
+ * budget would count it as a ready voter, and allow one eviction too many. If etcd refuses the
+ * removal, the member stays out while the operator retries.
+ */
+const relabelAsLearner = (m: ObservedMember): Step[] =>
+  m.pod?.role === 'voter' && isHealthy(m) ? setRole(m, 'learner') : [];
+
+/**
+ * Returns leaving voters into the PodDisruptionBudget when a refused removal must wait. Otherwise a drain could evict
+ * them while quorum needs them.
+ */
+function relabelAsVoters(o: Observed): RuleVerdict | undefined {
+  const outside = healthyVoters(o).filter((m) => m.pod?.role === 'learner' && leavingMembers(o).has(m));
+  const steps = outside.flatMap((m) => setRole(m, 'voter'));
+  const message = `The operator labels ${formatMemberNames(outside)} as voter again, because the removal must wait.`;
+  return actIfAny('UpdatingPods', message, steps);
+}

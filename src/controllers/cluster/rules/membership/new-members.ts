@@ -1,0 +1,87 @@
+// Scheduling priority and etcd version of new members, and the settings of the first members. Pure.
+import type { Restore } from '../../../../crd/schema/restore.ts';
+import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
+import { mayHavePod } from '../../assess/data.ts';
+import { areFirstMembersFinal, isFormerMember, isNewMember, wasKnown } from '../../assess/identity.ts';
+import { isLearner, isOnDeadNode, isVoter } from '../../assess/members.ts';
+import { versionsOf } from '../../assess/upgrade-path.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { Bootstrap } from '../../steps/cluster.ts';
+import { versionAllowedNow } from '../versions/version-gate.ts';
+import { departureOf, isPermanentlyLost } from './leaving.ts';
+
+// Capacity for Pods: room on a node, and room in a quota. A new member must never take the capacity that an existing
+// member needs, also without quorum.
+
+/**
+ * Whether a new member has yet to join the etcd cluster. Without a membership list (no quorum), that is a member
+ * without a ticket (startup ConfigMap). The members that bootstrap the cluster never count.
+ */
+export function isYetToJoin(o: Observed, m: ObservedMember): boolean {
+  if (o.membership.known) return isNewMember(o, m);
+  const isFirst = o.cluster.status?.bootstrap?.members.includes(m.name) === true;
+  return areFirstMembersFinal(o) && m.ticket === undefined && !wasKnown(m) && !isFirst;
+}
+
+/** Whether the member is a learner that the cluster no longer needs. Until its removal, it needs no Pod. */
+export const isSurplusLearner = (o: Observed, m: ObservedMember): boolean =>
+  isLearner(m) && departureOf(o, m)?.kind === 'Surplus';
+
+/** Whether the member is neither new, surplus as a learner, removed nor lost for good. */
+const isEstablishedMember = (o: Observed, m: ObservedMember): boolean =>
+  !isYetToJoin(o, m) && !isSurplusLearner(o, m) && !isFormerMember(o, m) && !isPermanentlyLost(o, m);
+
+/** Established members whose Pod gets no node, or whose Pod Kubernetes refuses. */
+export const unschedulableMembers = (o: Observed): readonly ObservedMember[] =>
+  o.members.filter((m) => isPodUnplaceable(o, m) && isEstablishedMember(o, m));
+
+/** Whether the member's Pod is unschedulable, or its creation is refused. */
+const isPodUnplaceable = (o: Observed, m: ObservedMember): boolean =>
+  m.pod === undefined ? isPodCreationRefused(o, m) : m.pod.unschedulableSince !== undefined && !m.pod.deleting;
+
+/** Whether Kubernetes has refused to create member Pods, and this member is supposed to have one. */
+const isPodCreationRefused = (o: Observed, m: ObservedMember): boolean =>
+  o.refused?.plan === 'CreatingPods' && mayHavePod(o, m);
+
+/** Whether every established member has a node. Only then are Pods of new members created again. */
+export const areAllMembersScheduled = (o: Observed): boolean =>
+  o.members.every((m) => isScheduledOrNeedsNoPod(o, m) || !isEstablishedMember(o, m));
+
+/** Whether the member has a node that it is not vacating, or is not supposed to have a Pod. */
+const isScheduledOrNeedsNoPod = (o: Observed, m: ObservedMember): boolean =>
+  m.pod === undefined ? !mayHavePod(o, m) : m.pod.node !== undefined && !isVacatingNode(o, m);
+
+/**
+ * Whether the Pod is terminating, so that the member's next Pod needs the same capacity. A dead node has none to free.
+ */
+const isVacatingNode = (o: Observed, m: ObservedMember): boolean => m.pod?.deleting === true && !isOnDeadNode(o, m);
+
+// The version with which a new member starts.
+
+/**
+ * The etcd version for a new member. The replacement of an outdated member has the next version. Other new members have
+ * the oldest version of the voters that stay: all members can talk to it. Voters that leave do not count, because the
+ * cluster version can rise without them. If a voter is changing its version, the newer one counts.
+ */
+export function versionForNewMember(o: Observed): string | undefined {
+  const voters = o.members.filter((m) => isVoter(m) && m.latch.version !== undefined);
+  const outdated = voters.find((m) => departureOf(o, m)?.kind === 'Outdated');
+  if (outdated !== undefined) return versionAllowedNow(o, outdated);
+  const staying = voters.filter((m) => departureOf(o, m) === undefined);
+  const all = staying.length > 0 ? staying : voters;
+  return all.flatMap((m) => [...versionsOf(m)].sort(compareVersionStrings).at(-1) ?? []).sort(compareVersionStrings)[0];
+}
+
+// What the spec asks of the first members of an etcd cluster, and what cannot change on a PVC or a Pod.
+
+/** The settings of the first members that come from the spec. */
+export type BootstrapSettings = Pick<Bootstrap, 'version' | 'size' | 'storage' | 'restore'>;
+
+/** The bootstrap settings that the spec asks for. A restore starts with one member. */
+export function bootstrapSettingsOf({ cluster: { spec }, settings }: Observed, restore?: Restore): BootstrapSettings {
+  const { medium, size, storageClassName } = spec.storage;
+  const storage = { medium, size, ...(storageClassName === undefined ? {} : { storageClassName }) };
+  const version = spec.version ?? settings.defaultVersion;
+  return restore === undefined ? { version, size: spec.size, storage } : { version, size: 1, storage, restore };
+}

@@ -1,0 +1,156 @@
+// The learner that is in the membership list, but has never joined. etcd accepts only one learner at a time, so it must
+// start or leave.
+import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
+import { volumeLossReason } from '../../assess/data.ts';
+import { isDNSDown } from '../../assess/dns.ts';
+import { crashesOnSpec, isStuckLearner } from '../../assess/down.ts';
+import { clusterName, latchedClusterID } from '../../assess/identity.ts';
+import { isInMemory } from '../../assess/medium.ts';
+import { detailedMemberProblem, nodeProblem } from '../../assess/member-problems.ts';
+import {
+  awaitsTicket,
+  healthyVoters,
+  isLearner,
+  leaderOf,
+  listedPeers,
+  neverJoined,
+  noLeaderMessage,
+} from '../../assess/members.ts';
+import { hasTimerLasted, timerStartedAt, stuckTimer } from '../../assess/timers.ts';
+import { formatChangedFields } from '../../assess/trial.ts';
+import { joinTicket } from '../../desired/ticket.ts';
+import { matchesDesired } from '../../desired/user-fields.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { latchStep, storageUIDsOf } from '../../steps/claim.ts';
+import { touchPod } from '../../steps/pod.ts';
+import type { Step } from '../../steps/step.ts';
+import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
+import { dnsAdvice, dnsCause } from '../outages/dns.ts';
+import { kubectl } from '../shared/commands.ts';
+import { act, actIfAny, stalled, wait, waitUntil, type Rule, type RuleVerdict } from '../shared/rule.ts';
+import { learnerProgressOf } from './learner-progress.ts';
+import { departureOf } from './leaving.ts';
+
+export const unstartedLearnerRule: Rule = {
+  name: 'unstarted-learner',
+  does: 'Starts the learner that etcd knows and that never joined, or removes it.',
+  avoids: 'A learner that never starts takes the only place that etcd has for learners.',
+  decide(o) {
+    const member = o.members.find((m) => isLearner(m) && neverJoined(m));
+    if (member === undefined) return undefined;
+    return removeUnstartedLearner(o, member) ?? startLearner(o, member) ?? waitForJoin(o, member);
+  },
+};
+
+/** Removes the learner if it cannot start or is not wanted. That is safe: it has no data and no vote. */
+function removeUnstartedLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const why = cannotStartCause(o, m) ?? unwantedLearnerCause(o, m);
+  if (why === undefined || m.listed === undefined) return undefined;
+  const via = leaderOf(o)?.name;
+  if (via === undefined)
+    return wait('WaitingForLeader', `The operator cannot remove the learner ${m.name} yet: ${noLeaderMessage(o)}.`);
+  return act('RemovingLearner', `The operator removes the learner ${m.name}, which never started: ${why}.`, [
+    ...noteNeverJoined(m),
+    { kind: 'RemoveLearner', member: m.name, memberID: m.listed.id, via },
+  ]);
+}
+
+/**
+ * Notes NeverJoined on the PVC, which allows its deletion. A PVC with the ID of another member possibly has data, so it
+ * gets no such note.
+ */
+function noteNeverJoined(m: ObservedMember): Step[] {
+  if (m.claim?.deleting === true || m.latch.removed === 'NeverJoined' || hasOtherMemberID(m)) return [];
+  return latchStep(m, { removed: 'NeverJoined' });
+}
+
+const hasOtherMemberID = ({ latch, listed }: ObservedMember): boolean =>
+  latch.memberID !== undefined && latch.memberID !== listed?.id;
+
+/** Why the learner can never start: its storage is gone, or belongs to another member. */
+function cannotStartCause(o: Observed, m: ObservedMember): string | undefined {
+  const [home, what] = isInMemory(o, m) ? [m.pod, 'Pod'] : [m.claim, 'PVC'];
+  if (home === undefined) return `its ${what} is deleted`;
+  if (home.deleting) return `its ${what} is being deleted`;
+  if (hasOtherMemberID(m)) return 'its PVC belongs to an earlier member with the same name';
+  // On another volume the learner gets no new Pod. A Pod that it has already can still start.
+  return m.claim !== undefined && m.pod === undefined ? volumeLossReason(m, m.claim) : undefined;
+}
+
+/** Why the learner is given up: its node stays down, it makes no progress, or the cluster needs no further member. */
+function unwantedLearnerCause(o: Observed, m: ObservedMember): string | undefined {
+  const isStranded = isStuckLearner(o, m) && hasTimerLasted(o, stuckTimer(m), lateJoinMs);
+  return (isStranded ? nodeProblem(o, m) : undefined) ?? departureOf(o, m)?.why;
+}
+
+/**
+ * Writes the ticket that starts the learner. It has exactly the current membership list: etcd exits when it starts with
+ * another one.
+ */
+function startLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  if (m.pod === undefined || m.pod.deleting) return undefined;
+  const wanted = joinTicket({
+    cluster: clusterName(o),
+    member: m.name,
+    members: listedPeers(o),
+    token: clusterTokenOf(o),
+    options: ticketOptions(o, m),
+  });
+  if (matchesDesired(m.ticket?.data, wanted.data)) return undefined;
+  const steps = [...latchIdentity(o, m), writeTicket(m, wanted), ...(awaitsTicket(m) ? touchPod(o, m) : [])];
+  return actIfAny('StartingLearner', `The operator starts the new member ${m.name} as a learner.`, steps);
+}
+
+/**
+ * The step that annotates a new learner's PVC with its member ID, the cluster ID and the storage UIDs, before etcd may
+ * start there.
+ */
+function latchIdentity(o: Observed, m: ObservedMember): Step[] {
+  if (m.latch.memberID !== undefined || m.listed === undefined) return [];
+  const clusterID = latchedClusterID(o);
+  return latchStep(m, {
+    memberID: m.listed.id,
+    ...(clusterID === undefined ? {} : { clusterID }),
+    ...storageUIDsOf(m),
+  });
+}
+
+/** etcd's initial cluster token, from `status.bootstrap`. */
+const clusterTokenOf = (o: Observed): string => o.cluster.status?.bootstrap?.token ?? '';
+
+/** Waits for the learner to join. Stalls if it crashes on the current spec. */
+function waitForJoin(o: Observed, m: ObservedMember): RuleVerdict {
+  const problem = detailedMemberProblem(o, m);
+  if (crashesOnSpec(o, m))
+    return stalled('RolloutStalled', `The new member ${m.name} does not start with the current spec: ${problem}.`, {
+      action: `Fix or revert ${formatChangedFields(o)}. The operator then continues.`,
+    });
+  if (isDNSDown(o))
+    return wait('WaitingForLearner', `The new member ${m.name} cannot join: ${dnsCause}.`, { action: dnsAdvice(o) });
+  const isLate = isStuckLearner(o, m) && hasTimerLasted(o, stuckTimer(m), lateJoinMs);
+  const held = wait(
+    'WaitingForLearner',
+    `The new member ${m.name} has not joined yet: ${problem}.`,
+    isLate ? lateLearnerAdvice(o, m) : { progress: learnerProgressOf(o, m) },
+  );
+  const after = replaceAfterMs(o.cluster.spec);
+  if (after === undefined || !isLate) return held;
+  return waitUntil((timerStartedAt(o, stuckTimer(m)) ?? o.now) + after, held);
+}
+
+/** After this time a learner counts as late. It usually joins in about a second. */
+const lateJoinMs = 30_000;
+
+function lateLearnerAdvice(o: Observed, m: ObservedMember): { next: string; action: string } {
+  const { replaceAfter } = o.cluster.spec.recovery;
+  const log = `The member must reach the others by name on port 2380. Read its log: ${kubectl(o, `logs ${m.name}`)}.`;
+  if (replaceAfterMs(o.cluster.spec) !== undefined)
+    return { next: `If the member does not join within ${replaceAfter}, the operator replaces it.`, action: log };
+  const voter = healthyVoters(o)[0]?.name ?? '';
+  const remove = kubectl(o, `exec ${voter} -- etcdctl member remove ${m.listed?.id ?? ''}`);
+  return {
+    next: `The operator never removes ${m.name} (recovery.replaceAfter: ${replaceAfter}), and no other member can join now.`,
+    action: `Read the log of ${m.name}, or remove the member: ${remove}.`,
+  };
+}

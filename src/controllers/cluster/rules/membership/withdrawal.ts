@@ -1,0 +1,119 @@
+// A member leaves the client Service before the operator restarts or removes it. Pure.
+// Danger avoided: a proxy sends a connection to a member that has stopped, and the refused client backs off for
+// seconds.
+import { podStartTimeoutMs, readinessUpdateTimeoutMs } from '../../../../values/platform-times.ts';
+import { formatMemberNames, healthyVoters, isVoter, voterCount, voters } from '../../assess/members.ts';
+import { isOutdated } from '../../assess/outdated.ts';
+import { hasTimerLasted, timerStartedAt, unreadyTimer } from '../../assess/timers.ts';
+import { isPaused, wantedSize, windowClosedNow } from '../../assess/wanted.ts';
+import {
+  doesAnotherServe,
+  isInService,
+  withdrawalExpiryMs,
+  deregistrationMs,
+  isRegistering,
+  propagationDelayMs,
+  withdrawalTimeoutMs,
+} from '../../assess/withdrawal.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { stoppingReason } from '../../observed/pod.ts';
+import { closeGate } from '../../steps/pod.ts';
+import type { Step } from '../../steps/step.ts';
+import { kubectl } from '../shared/commands.ts';
+import { actIfAny, wait, type RuleVerdict, stalled } from '../shared/rule.ts';
+import { leavingMembers } from './leaving.ts';
+import { nextToUpdate } from './restart.ts';
+
+/** The longest wait for the kubelet to report the only remaining member as Ready. */
+const successorTimeoutMs = 5_000;
+
+const isClosedWithin = ({ now }: Observed, { pod }: ObservedMember, ms: number): boolean =>
+  pod?.stoppingSince !== undefined && Math.abs(now - pod.stoppingSince) < ms;
+
+/** Whether no voter has failed or is being evicted. Otherwise clients need every member that serves. */
+const areAllVotersUp = (o: Observed): boolean =>
+  healthyVoters(o).filter(({ pod }) => pod?.deleting === false).length === voters(o).length;
+
+/** Whether the spec allows a rollout to restart a member now. */
+export const mayRestartNow = (o: Observed): boolean =>
+  !o.cluster.spec.rollout.paused && windowClosedNow(o) === undefined;
+
+const isNextToStop = (o: Observed, m: ObservedMember): boolean =>
+  voterCount(o) === wantedSize(o)
+    ? nextToUpdate(o) === m && mayRestartNow(o) && leavingMembers(o).size === 0
+    : voterCount(o) > wantedSize(o) && leavingMembers(o).has(m);
+
+/** The one condition for closing a gate and for keeping it closed, so that two rules cannot undo each other. */
+const isToBeWithdrawn = (o: Observed, m: ObservedMember): boolean =>
+  isVoter(m) && !isPaused(o) && areAllVotersUp(o) && doesAnotherServe(o, m) && isNextToStop(o, m);
+
+/** Whether the member's readiness gate stays closed, because it is about to stop. The gate is the only record. */
+export const isWithdrawnToStop = (o: Observed, m: ObservedMember): boolean =>
+  isClosedWithin(o, m, withdrawalExpiryMs(o)) &&
+  (m.pod?.changing === true ? doesAnotherServe(o, m) : isToBeWithdrawn(o, m));
+
+/**
+ * Takes these members out of the client Service, and waits until proxies have followed. Undefined once they can stop.
+ * `dryRuns` go first, so that a stop that Kubernetes would refuse takes no member from clients.
+ */
+export function withdrawBeforeStop(
+  o: Observed,
+  members: readonly ObservedMember[],
+  stop: 'restart' | 'removal',
+  dryRuns: readonly Step[] = [],
+): RuleVerdict | undefined {
+  const remaining = healthyVoters(o).filter((m) => !members.includes(m));
+  const returning = members.some(isInService) ? waitForRegistration(o, remaining) : undefined;
+  if (returning !== undefined) return returning;
+  if (!remaining.some(isInService)) return waitForSuccessor(o, remaining);
+  const message = `The operator takes ${formatMemberNames(members)} out of the client Service before the ${stop}.`;
+  const steps = members
+    .filter((m) => isToBeWithdrawn(o, m))
+    .flatMap((m) => closeGate(o, m, stoppingReason, 'The operator is about to stop the member.'));
+  if (steps.length > 0) return actIfAny('WithdrawingMember', message, [...dryRuns, ...steps]);
+  return members.some((m) => mayStillGetClients(o, m)) ? wait('WithdrawingMember', message) : undefined;
+}
+
+/**
+ * Waits until load balancers use the members that have just returned or joined. The readiness gate of an outdated Pod
+ * does not count: the change can be its cure.
+ */
+function waitForRegistration(o: Observed, remaining: readonly ObservedMember[]): RuleVerdict | undefined {
+  const gated = remaining.find((m) => m.pod?.inQuorum === true && m.pod.closedForeignGate && !isOutdated(o, m));
+  if (gated !== undefined) return waitForForeignGate(o, gated);
+  const returning = remaining.filter(
+    (m) => isRegistering(o, m) || (propagationDelayMs(o) > 0 && isAboutToBeReady(o, m)),
+  );
+  if (returning.length === 0) return undefined;
+  return wait('WithdrawingMember', `No member stops before load balancers use ${formatMemberNames(returning)}.`, {
+    next: `That takes ${String(propagationDelayMs(o) / 1000)} s, by \`service.propagationDelay\`.`,
+  });
+}
+
+/** With an open gate, the limit is long: the timer has also counted the comparison before the gate opened. */
+const isAboutToBeReady = (o: Observed, m: ObservedMember): boolean =>
+  m.pod?.ready === false &&
+  !hasTimerLasted(o, unreadyTimer(m), m.pod.inQuorum ? podStartTimeoutMs : readinessUpdateTimeoutMs);
+
+function waitForForeignGate(o: Observed, m: ObservedMember): RuleVerdict {
+  const message = `No member stops before ${m.name} is Ready: its readiness gate ${m.pod?.closedForeignGate ?? ''} is closed.`;
+  if (!hasTimerLasted(o, unreadyTimer(m), podStartTimeoutMs)) return wait('WithdrawingMember', message);
+  return stalled('RolloutStalled', message, {
+    action: `Check the controller that sets this gate, such as that of a load balancer: ${kubectl(o, `describe pod ${m.name}`)}.`,
+  });
+}
+
+/** A silent kubelet delays the stop, but does not prevent it. */
+const mayStillGetClients = (o: Observed, m: ObservedMember): boolean =>
+  isClosedWithin(o, m, withdrawalTimeoutMs(o)) &&
+  (m.pod?.ready === true || !hasTimerLasted(o, unreadyTimer(m), deregistrationMs(o)));
+
+/** Waits for a member whose gate has just opened, as the replacement of an only member: the Service would be empty. */
+function waitForSuccessor(o: Observed, remaining: readonly ObservedMember[]): RuleVerdict | undefined {
+  const isNew = (m: ObservedMember) => o.now - (timerStartedAt(o, unreadyTimer(m)) ?? 0) < successorTimeoutMs;
+  const next = remaining.find((m) => m.pod?.inQuorum === true && isNew(m));
+  return (
+    next && wait('WithdrawingMember', `The operator stops no member before ${next.name} is in the client Service.`)
+  );
+}

@@ -1,0 +1,28 @@
+// Copies the readiness gate of each Pod to a label, which the selector of a load balancer requires. A load balancer with
+// Pod targets can ignore readiness gates, but not the selector.
+import { formatShortList } from '../../../../values/sentence.ts';
+import { hasStaleServingLabel, selectsServingLabel, wantsLoadBalancer } from '../../assess/client-service.ts';
+import { isPaused } from '../../assess/wanted.ts';
+import { stepTargetOf, type Step } from '../../steps/step.ts';
+import { actIfAny, type Rule } from '../shared/rule.ts';
+
+export const servingRule: Rule = {
+  name: 'serving',
+  does: 'Labels the Pods that get clients, for the selector of a client Service of the type LoadBalancer.',
+  avoids: 'A load balancer that ignores readiness gates sends clients to a member with wrong data.',
+  decide(o) {
+    // A pause opens the gates of withdrawn members, so a label that is in use goes on following them.
+    if (!selectsServingLabel(o) && (!wantsLoadBalancer(o) || isPaused(o))) return undefined;
+    const steps = o.members.flatMap(({ name, pod }): Step[] =>
+      pod !== undefined && hasStaleServingLabel(pod)
+        ? [{ kind: 'SetServing', member: name, uid: pod.uid, isServing: pod.inQuorum }]
+        : [],
+    );
+    const names = formatShortList(steps.map(stepTargetOf));
+    return actIfAny(
+      'UpdatingPods',
+      `The operator updates for the load balancer whether ${names} can get clients.`,
+      steps,
+    );
+  },
+};

@@ -1,0 +1,67 @@
+// What the status says about members whose etcd has crashed: the cause, and the field that cures it. Pure.
+import { lastCrashOf } from '../../assess/crashes.ts';
+import { isInMemory } from '../../assess/medium.ts';
+import { formatMemberNames } from '../../assess/members.ts';
+import type { ContainerEnd } from '../../observed/container.ts';
+import type { EndCause } from '../../observed/crash-log.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { kubectl, usageCommand } from '../shared/commands.ts';
+import { remountAdvice } from './disk-faults.ts';
+import { fullVolumeAdvice } from './full-volume.ts';
+
+/** The crashes whose cure is known, in the order in which the status prefers them. */
+const curableCrashes: readonly { cause: EndCause; what: string; advise: typeof logAdvice }[] = [
+  { cause: 'OutOfMemory', what: 'ran out of memory (OOMKilled)', advise: memoryAdvice },
+  { cause: 'DiskFull', what: 'crashed with a full volume', advise: fullVolumeAdvice },
+  { cause: 'WALRepairFailed', what: 'cannot repair its WAL, probably for lack of space,', advise: fullVolumeAdvice },
+  { cause: 'IOError', what: 'crashed with I/O errors of its volume', advise: mountAdvice },
+  { cause: 'ReadOnly', what: 'crashed with a read-only volume', advise: mountAdvice },
+  { cause: 'WALDamaged', what: 'reported a damaged WAL', advise: damageAdvice },
+  { cause: 'DatabaseDamaged', what: 'reported a damaged database', advise: damageAdvice },
+];
+
+export const isCurable = (crash: ContainerEnd | undefined): boolean =>
+  curableCrashes.some(({ cause }) => cause === crash?.cause);
+
+/** The cause of the last crash of these members as a sentence, and the advice. Undefined if none has crashed. */
+export function explainCrashes(
+  o: Observed,
+  members: readonly ObservedMember[],
+): { readonly cause: string; readonly action: string } | undefined {
+  const crashed = members.filter((m) => lastCrashOf(m) !== undefined);
+  const curable = curableCrashes.find(({ cause }) => crashed.some((m) => lastCrashOf(m)?.cause === cause));
+  const named = curable === undefined ? crashed : crashed.filter((m) => lastCrashOf(m)?.cause === curable.cause);
+  const [first] = named;
+  if (first === undefined) return undefined;
+  const { what = 'crashed', advise = logAdvice } = curable ?? {};
+  const restarts = named.reduce((sum, { pod }) => sum + (pod?.container.restarts ?? 0), 0);
+  const count = restarts === 0 ? '' : ` (restarts: ${String(restarts)})`;
+  return { cause: `etcd ${what} on ${formatMemberNames(named)}${count}.`, action: advise(o, first) };
+}
+
+/** Whether no edit reaches the member: a new Pod would lose its data, and no replacement can join. */
+const mustKeepPod = (o: Observed, m: ObservedMember): boolean => isInMemory(o, m) && !o.membership.known;
+
+/** The advice after an OOM kill. Without a limit, the node has run out of memory, and only the request helps. */
+function memoryAdvice(o: Observed, m: ObservedMember): string {
+  const { limits } = m.pod?.resources?.asked ?? o.cluster.spec.resources;
+  const raise = `Raise \`spec.resources.${limits?.['memory'] === undefined ? 'requests' : 'limits'}.memory\``;
+  return mustKeepPod(o, m)
+    ? `${raise}, and resize each Pod yourself (Kubernetes 1.33 or newer): ${kubectl(o, `edit pod ${m.name} --subresource=resize`)}.`
+    : `${raise}. Then look for large or busy keys: ${usageCommand(o)}.`;
+}
+
+function mountAdvice(o: Observed, m: ObservedMember): string {
+  return remountAdvice(o, o.members) ?? logAdvice(o, m);
+}
+
+/** Until a second start proves the damage, the operator offers nothing that gives up data. */
+function damageAdvice(_: Observed, m: ObservedMember): string {
+  return `Delete nothing. If the next start of ${m.name} fails in the same way, the status says how to go on.`;
+}
+
+/** The advice for a crash of unknown cause. */
+function logAdvice(o: Observed, m: ObservedMember): string {
+  return `Fix what the log names: ${kubectl(o, `logs ${m.name} --previous`)}.`;
+}

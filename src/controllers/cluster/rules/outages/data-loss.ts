@@ -1,0 +1,228 @@
+// The status texts after a quorum has lost its data: what is lost, what is left, and how to recover. Pure.
+import { membersWithDatabaseOnly, recoveryCandidates, type SurvivingData } from '../../../../crd/helpers/recovery.ts';
+import { etcdSnapshots, group } from '../../../../crd/kinds.ts';
+import { printableJSON } from '../../../../values/printable.ts';
+import { formatList, formatShortList } from '../../../../values/sentence.ts';
+import { rfc3339 } from '../../../../values/time.ts';
+import { isCrashLooping, lastCrashOf } from '../../assess/crashes.ts';
+import { losslessReturnAdvice } from '../../assess/dead-nodes.ts';
+import { hasFailedMount, isDamaged } from '../../assess/disk-faults.ts';
+import { isInMemory } from '../../assess/medium.ts';
+import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
+import { claimOfAbandonedRecovery, dataLeft, possiblyRuns } from '../../assess/survivor.ts';
+import { hasSuspectData } from '../../observed/latch.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { kubectl, clusterResourceRef, listBackupsCommand } from '../shared/commands.ts';
+import { describeDamage, remountAdvice } from './disk-faults.ts';
+import {
+  autoRecoveryDueAt,
+  advisedRestore,
+  lastResortSnapshot,
+  pvcNewerThanSnapshots,
+  recoverQuorumCommand,
+  restoreLastSnapshotCommand,
+} from './quorum-loss.ts';
+
+/**
+ * Says which members have damaged files, which have lost their data, and which only their PVC. A volume can exist
+ * without its PVC, for example if its class keeps volumes.
+ */
+export function describeLostData(members: readonly ObservedMember[]): string {
+  if (members.length === 0) return 'no member is left';
+  const onVolume = members.filter(({ volumeLeft }) => volumeLeft !== undefined);
+  const others = members.filter((m) => !onVolume.includes(m) && !isDamaged(m));
+  const causes = [
+    ...describeDamage(members),
+    ...(others.length === 0 ? [] : [`the data of ${formatMemberNames(others)} is lost`]),
+    ...(onVolume.length === 0 ? [] : [`${formatMemberNames(onVolume)} lost the PVC, but not the volume`]),
+  ];
+  return formatList(causes);
+}
+
+/** Members whose data is in the memory of a Pod that runs. No other Pod can copy it. */
+const inMemorySurvivors = (o: Observed): readonly ObservedMember[] =>
+  presumedVoters(o).filter((m) => isInMemory(o, m) && m.answer.reachable);
+
+/** Says which members still have data after a quorum loss, and up to which log index. */
+export function describeSurvivingData(o: Observed, left: SurvivingData): string {
+  const { cluster, members } = o;
+  const inMemory = inMemorySurvivors(o);
+  if (inMemory.length > 0) return `${formatMemberNames(inMemory)} still has data in memory, until its Pod ends.`;
+  const known = cluster.status?.quorumLoss?.survivors;
+  const all = left.survivors.map((name) => {
+    const { answer, latch = {} } = members.find((m) => m.name === name) ?? {};
+    const index = answer?.reachable === true ? answer.raftIndex : known?.find((m) => m.name === name)?.lastIndex;
+    const notes = [
+      ...(index === undefined ? [] : [`up to log index ${String(index)}`]),
+      ...(hasSuspectData(latch) ? ['possibly wrong'] : []),
+    ];
+    return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
+  });
+  if (all.length === 0) return describeDamagedData(left) ?? describeRemainingData(o);
+  return `Data is left on ${formatShortList(all, 2)}. Later writes are lost if only other members had them.`;
+}
+
+/** What is left, and what a recovery or a restore loses, if no member is intact. Undefined if none is damaged. */
+function describeDamagedData(left: SurvivingData): string | undefined {
+  const files = membersWithDatabaseOnly(left);
+  if (files.length > 0)
+    return `The database file of ${formatShortList(files, 2)} is left. It lacks writes that only a WAL had: usually those of the last second.`;
+  return left.damaged && left.oldPVC === undefined
+    ? 'No member has usable data. A restore loses the writes after its backup.'
+    : undefined;
+}
+
+/**
+ * The status text if no running member has data. It names a PVC that still has some: of a stopped member, or from
+ * before the last recovery.
+ */
+function describeRemainingData(o: Observed): string {
+  const stopped = claimOfAbandonedRecovery(o);
+  if (stopped !== undefined)
+    return `The PVC ${stopped} has the data of a stopped member, possibly without the last writes.`;
+  const pvc = pvcNewerThanSnapshots(o);
+  const since = o.cluster.status?.recoveries?.at(-1)?.time ?? '';
+  return pvc === undefined
+    ? 'No member that runs has data.'
+    : `No member has data. The old PVC ${pvc} has the data from before the recovery at ${since}.`;
+}
+
+/** Tells the user how to recover: from survivors, an old PVC or a snapshot. */
+export function dataLossAdvice(o: Observed, left: SurvivingData): string {
+  const [inMemory] = inMemorySurvivors(o);
+  if (inMemory !== undefined) {
+    const read = kubectl(o, `exec ${inMemory.name} -- etcdctl get "" --prefix --consistency=s -w json`);
+    return `The operator cannot copy data from memory. Save the keys that you need: ${read}. Then delete the cluster, and create it again.`;
+  }
+  const due = autoRecoveryDueAt(o);
+  const command = recoverQuorumCommand(o, left);
+  if (command !== undefined && o.restoreAsked !== undefined)
+    return `Wait for the restore of EtcdOperation ${o.restoreAsked.operation}. To continue with the data that is left instead, delete it first.`;
+  if (command !== undefined)
+    return `To continue with the data that is left, run ${command}.${autoRecoveryMessage(due)}`;
+  if (left.away.length > 0) return absentMembersAdvice(o, left);
+  if (o.restoreAsked !== undefined) return `Wait for the restore of EtcdOperation ${o.restoreAsked.operation}.`;
+  return (
+    oldPVCAdvice(o, left) ??
+    migrationSourceAdvice(o) ??
+    `${describeNoData(o)} ${privateKeyAdvice(o)}${snapshotRestoreAdvice(o, due)}`
+  );
+}
+
+/** etcd ends in the same way on an emptied volume, and on one that has lost only its WAL. */
+const describeNoData = ({ members }: Observed): string =>
+  members.some(({ pod, claim }) => claim !== undefined && pod?.container.end?.cause === 'EmptyDisk')
+    ? 'etcd finds no WAL. If `member/snap/db` is left, restore that file first: see docs/disk-faults.md.'
+    : 'No data is left.';
+
+/**
+ * The status sentence on which Secret must have the private key to decrypt the backup of the advised restore. Empty if
+ * none is needed.
+ */
+function privateKeyAdvice(o: Observed): string {
+  const secret = advisedRestore(o)?.decryptionSecret;
+  return secret === undefined ? '' : `Secret ${secret} must have the private key. `;
+}
+
+/** The advice to recover from an old PVC. Undefined if there is none, or a snapshot has newer data. */
+function oldPVCAdvice(o: Observed, left: SurvivingData): string | undefined {
+  const command = left.oldPVC && recoverQuorumCommand(o, left, { survivor: left.oldPVC });
+  if (command === undefined) return undefined;
+  const old = `To continue with the data of the old PVC, run ${command}.`;
+  if (pvcNewerThanSnapshots(o) !== undefined) return old;
+  return o.restore?.lastResort === undefined || left.oldPVC === claimOfAbandonedRecovery(o)
+    ? `Look for a newer snapshot first: ${listSnapshotsCommand(o)}. ${old}`
+    : undefined;
+}
+
+/** Whether the operator has read all EtcdSnapshots, and knows of nothing to restore. */
+const hasNoKnownBackup = (o: Observed): boolean => o.restore?.lastResort === 'None' && advisedRestore(o) === undefined;
+
+/**
+ * The advice if a migrated cluster loses all data before its first snapshot. The source can still have everything up to
+ * the takeover.
+ */
+function migrationSourceAdvice(o: Observed): string | undefined {
+  const { cluster } = o;
+  const time = cluster.status?.switch?.takeoverTime;
+  if (time === undefined || !hasNoKnownBackup(o)) return undefined;
+  const how =
+    cluster.spec.storage.medium === 'Memory'
+      ? 'Create the cluster again from a snapshot of the source, with `storage.medium: Disk`.'
+      : 'Restore a snapshot of the source in place. If nothing is left there, create the cluster again.';
+  return `This cluster has no snapshot, but the source of its migration had the data up to ${time}. ${how}`;
+}
+
+const listSnapshotsCommand = (o: Observed): string => kubectl(o, `get ${etcdSnapshots.plural}.${group}`);
+
+/**
+ * The advice if no data is left. It asks to delete nothing until the operator has read all snapshots, because one can
+ * exist.
+ */
+function snapshotRestoreAdvice(o: Observed, due: number | undefined): string {
+  const { storage, recovery } = o.cluster.spec;
+  const remove = kubectl(o, `delete ${clusterResourceRef(o)}`);
+  if (hasNoKnownBackup(o)) return recreateAdvice(o, remove);
+  const restore = advisedRestore(o);
+  const command = restoreLastSnapshotCommand(o);
+  if (restore === undefined || command === undefined)
+    return `Look for a snapshot before you delete anything: ${listSnapshotsCommand(o)}.`;
+  if (storage.medium === 'Memory')
+    return `To go back to the last snapshot, delete the cluster: ${remove}. Then create it again with \`storage.medium: Disk\` and \`bootstrap.restore: ${printableJSON(JSON.stringify(restore))}\`.`;
+  if (lastResortSnapshot(o) === undefined)
+    return `To restore the end of the recovery window in status.backup, run ${command}.`;
+  const isAutomatic = recovery.quorumLoss?.policy === 'Snapshot';
+  return `To go back to the last snapshot, run ${command}.${isAutomatic ? autoRecoveryMessage(due) : ''}`;
+}
+
+/** The advice to start empty. The data of a snapshot can outlive its EtcdSnapshot. */
+function recreateAdvice(o: Observed, remove: string): string {
+  const again = `create it again${o.members.some(isDamaged) ? ' with `bootstrap.retainedClaims: Ignore`' : ''}: ${remove}`;
+  return o.cluster.spec.backup?.destination === undefined
+    ? `Delete the cluster and ${again}.`
+    : `The store can still have a snapshot: ${listBackupsCommand(o)}. If not, delete the cluster and ${again}.`;
+}
+
+/** The sentence on when the operator recovers from a quorum loss by itself. Empty if it never does. */
+const autoRecoveryMessage = (due: number | undefined): string =>
+  due === undefined ? '' : ` The operator does this by itself at ${rfc3339(due)}.`;
+
+/** Tells the user to bring unavailable members back, with a command for the case that they never return. */
+function absentMembersAdvice(o: Observed, left: SurvivingData): string {
+  const command = commandWithout(o, left, left.away);
+  const away = o.members.filter(({ name }) => left.away.includes(name));
+  const first = losslessReturnAdvice(o, away) ?? remountAdvice(o, away) ?? `Bring ${formatShortList(left.away)} back.`;
+  return command === undefined
+    ? first
+    : `${first} Only if that is impossible, continue without their data: ${command}.`;
+}
+
+/**
+ * The end of a sentence with the command for going on without these members: a recovery, or else a restore. A restore
+ * cannot give up a member that possibly runs, and would wait for its Pod.
+ */
+function commandWithout(o: Observed, left: SurvivingData, givenUp: readonly string[]): string | undefined {
+  const canRestore = o.restoreAsked === undefined && !o.members.some((m) => possiblyRuns(o, m));
+  const recovery = recoverQuorumCommand(o, left, { givenUp });
+  if (recoveryCandidates(left, { givenUp }).length > 0) return recovery && `run ${recovery}`;
+  const restore = canRestore ? restoreLastSnapshotCommand(o) : undefined;
+  return restore && `go back to the last backup with ${restore}`;
+}
+
+/**
+ * The way out if members with intact data do not come back: without those that are away or crash for an unknown cause,
+ * or with a copy of volumes that are read-only. Undefined if there is none.
+ */
+export function lastResortAdvice(o: Observed): string | undefined {
+  const left = dataLeft(o);
+  const crashing = o.members.filter((m) => isCrashLooping(o, m) && lastCrashOf(m)?.cause === undefined);
+  const givenUp = [...left.away, ...left.survivors.filter((name) => crashing.some((m) => m.name === name))];
+  if (givenUp.length === 0) {
+    const copy = o.members.some(hasFailedMount) ? recoverQuorumCommand(o, left) : undefined;
+    return copy && `If that is impossible, continue with a copy of the data: ${copy}.`;
+  }
+  const command = commandWithout(o, left, givenUp);
+  const verb = givenUp.length === 1 ? 'comes' : 'come';
+  return command && `Only if ${formatShortList(givenUp)} never ${verb} back, ${command}.`;
+}

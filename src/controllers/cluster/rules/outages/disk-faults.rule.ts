@@ -1,0 +1,48 @@
+// Notes on its PVC that the files of a member are damaged, and gives a member one new Pod after its mount has failed.
+// Neither needs a quorum.
+import { mayHavePod } from '../../assess/data.ts';
+import { damageNoteOf, hasFailedMount, isRemounted } from '../../assess/disk-faults.ts';
+import { formatMemberNames, isHealthy, presumedVoters } from '../../assess/members.ts';
+import { isHibernated } from '../../assess/wanted.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { replacementOf } from '../../observed/standby/fence.ts';
+import { latchStep } from '../../steps/claim.ts';
+import { deletePod } from '../../steps/pod.ts';
+import { actIfAny, type Rule, type RuleVerdict } from '../shared/rule.ts';
+
+export const diskFaultsRule: Rule = {
+  name: 'disk-faults',
+  does: 'Notes which members have damaged files, and gives a member one new Pod if its volume is read-only or has I/O errors.',
+  avoids: 'A member keeps a failed mount after its storage has recovered, or one crash counts as damage.',
+  decide: (o) => noteDamage(o) ?? remountVolumes(o) ?? clearFailedMounts(o),
+};
+
+function noteDamage(o: Observed): RuleVerdict | undefined {
+  const members = presumedVoters(o).filter((m) => m.claim !== undefined && damageNoteOf(m) !== (m.latch.damage ?? ''));
+  return actIfAny(
+    'RecordingMembers',
+    `The operator records whether etcd has found damaged files on ${formatMemberNames(members)}.`,
+    members.flatMap((m) => latchStep(m, { damage: damageNoteOf(m) })),
+  );
+}
+
+/** Deletes only Pods that the rule `pods` creates again. The note comes first, so the limit of one holds. */
+function remountVolumes(o: Observed): RuleVerdict | undefined {
+  if (isHibernated(o) || replacementOf(o) !== undefined) return undefined;
+  const members = o.members.filter((m) => hasFailedMount(m) && !isRemounted(m) && mayHavePod(o, m));
+  return actIfAny(
+    'RecreatingPods',
+    `The volume of ${formatMemberNames(members)} is read-only or has I/O errors. A new Pod mounts it again.`,
+    members.flatMap((m) => [...latchStep(m, { failedMount: m.pod?.uid ?? '' }), ...deletePod(m)]),
+  );
+}
+
+/** A member that has been healthy again gets another Pod at the next failure. */
+function clearFailedMounts(o: Observed): RuleVerdict | undefined {
+  const members = o.members.filter((m) => isHealthy(m) && (m.latch.failedMount ?? '') !== '');
+  return actIfAny(
+    'RecordingMembers',
+    `The operator records that the volume of ${formatMemberNames(members)} works again.`,
+    members.flatMap((m) => latchStep(m, { failedMount: '' })),
+  );
+}

@@ -1,0 +1,46 @@
+// What the status advises about Pods that wait for Kubernetes. Pure.
+import { deepEqual } from '../../../../values/deep-equal.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
+import { awaitsPlatform, isPodStartOverdue, isUnschedulable } from '../../assess/pod-start.ts';
+import { formatChangedFields } from '../../assess/trial.ts';
+import { parseLastGoodSpec } from '../../observed/last-good-spec.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { kubectl } from '../shared/commands.ts';
+
+/** The advice for members whose Pods wait for Kubernetes. Undefined while they start as usual. */
+export function podStartAdvice(o: Observed, members: readonly ObservedMember[]): string | undefined {
+  const withoutNode = members.find((m) => isUnschedulable(o, m));
+  if (withoutNode !== undefined) return schedulingAdvice(o, withoutNode);
+  const overdue = members.find((m) => awaitsPlatform(m) && isPodStartOverdue(o, m));
+  if (overdue === undefined) return undefined;
+  const events = kubectl(o, `describe pod ${overdue.name}`);
+  return `Find what the Pod waits for: ${events}. If a change of ${formatChangedFields(o)} is the cause, undo it.`;
+}
+
+function schedulingAdvice(o: Observed, { name }: ObservedMember): string {
+  const edited = editedSchedulingFields(o).map((field) => `\`spec.${field}\``);
+  const remedy = edited.length === 0 ? 'make room for it' : `correct ${formatShortList(edited)}`;
+  return `Unless an autoscaler adds a node for ${name}, ${remedy}.`;
+}
+
+const schedulingFieldsOfPod = [
+  'nodeSelector',
+  'affinity',
+  'tolerations',
+  'topologySpreadConstraints',
+  'priorityClassName',
+  'schedulerName',
+  'runtimeClassName',
+] as const;
+
+/** The fields that the scheduler reads, and that differ from the last spec with which all members ran. */
+function editedSchedulingFields(o: Observed): readonly string[] {
+  const last = parseLastGoodSpec(o);
+  if (Object.keys(last).length === 0) return [];
+  const { pod, resources } = o.cluster.spec;
+  return [
+    ...schedulingFieldsOfPod.filter((field) => !deepEqual(pod?.[field], last.pod?.[field])).map((f) => `pod.${f}`),
+    ...(deepEqual(resources, last.resources) ? [] : ['resources']),
+  ];
+}

@@ -1,0 +1,88 @@
+// What a person can do about a failed restore. Pure.
+import { isNewerFormatMessage } from '../../../../agent/protocol/newer-format.ts';
+import { editDestinationAdvice } from '../../../../crd/helpers/same-store.ts';
+import type { Reason } from '../../../../crd/reasons.ts';
+import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
+import { minors } from '../../../../etcd/versions.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { RestorePodFacts } from '../../observed/restore/restore.ts';
+import type { Bootstrap } from '../../steps/cluster.ts';
+import { clusterResourceRef, createOperationCommand, kubectl, listBackupsCommand } from '../shared/commands.ts';
+import { isRestoringFromBackup } from './from-backup.ts';
+
+/**
+ * Tells the user how to fix a failed restore, whether requested or of `fromBackup`. `correct`: the advice on how to
+ * name another snapshot.
+ */
+export const restoreFailureAdvice = (
+  o: Observed,
+  pod: RestorePodFacts,
+  { record, correct }: { readonly record: Bootstrap; readonly correct: string },
+): string =>
+  isRestoringFromBackup(o)
+    ? fromBackupAdvice(o, pod.reason)
+    : `${requestedRestoreAdvice(o, pod, record)} ${correct}`.trim();
+
+function requestedRestoreAdvice(
+  o: Observed,
+  { reason, message }: RestorePodFacts,
+  { restore, version }: Bootstrap,
+): string {
+  if (reason === 'SnapshotTooNew' && !isNewerFormatMessage(message)) return newerVersionAdvice(o, version);
+  if (reason === 'SnapshotUnclear') return ambiguousRestoreAdvice(restore);
+  if (reason === 'MomentNotCovered') return uncoveredTargetAdvice(o, restore);
+  if (reason === 'SnapshotLacksAuth')
+    return 'Use a later snapshot, or restore into a new cluster without `auth.delegations`.';
+  const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';
+  return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? destinationEditAdvice(o) : ''}`.trim();
+}
+
+const ambiguousRestoreAdvice = (restore: Bootstrap['restore']): string =>
+  (restore?.snapshotName ?? restore?.location?.manifest) === undefined
+    ? 'Name the snapshot that you want: set `location.manifest`.'
+    : 'Choose another `target`, or another snapshot. The target Snapshot needs no history, but loses all later writes.';
+
+/**
+ * Tells how to go on if the history lacks the target. For the newest data in place, that is a command: the status can
+ * have advised this restore.
+ */
+function uncoveredTargetAdvice(o: Observed, restore: Bootstrap['restore']): string {
+  const clusterID = o.cluster.status?.clusterID;
+  const canAcceptLoss = restore?.target === 'Newest' && restore.acceptLoss !== true;
+  if (!canAcceptLoss || clusterID === undefined || o.restoreAsked === undefined)
+    return 'Set `time` or `revision` to a point in time that the history has.';
+  const spec = { type: 'Restore', clusterID, restore: { ...restore, acceptLoss: true } } as const;
+  return `To restore what the store has, without later writes, run ${createOperationCommand(o, spec, o.restoreAsked.operation)}.`;
+}
+
+/**
+ * Tells how to restore with the next minor of etcd. In a downgrade, the spec has the older minor before any snapshot
+ * has.
+ */
+function newerVersionAdvice(o: Observed, own: string): string {
+  const version = Object.values(minors).find(({ newest }) => isMinorAbove(newest, own))?.newest;
+  if (version === undefined) return 'Fix what the message names.';
+  const patch = `patch ${clusterResourceRef(o)} --type=merge -p '${JSON.stringify({ spec: { version } })}'`;
+  return `If the data needs a newer etcd, upgrade the cluster: ${kubectl(o, patch)}.`;
+}
+
+/** Tells whether editing `destination` in the EtcdSnapshot can fix a store error. */
+const destinationEditAdvice = ({ restore: { restricted } = {} }: Observed): string =>
+  restricted === undefined
+    ? editDestinationAdvice
+    : `The operator ignores \`destination\` in the EtcdSnapshot: ${restricted}.`;
+
+const fromBackupAdviceByReason: Readonly<Partial<Record<Reason, string>>> = {
+  NoBackup: 'Check `spec.backup.destination`. For a new cluster, set `spec.bootstrap.fromBackup.policy` to IfPresent.',
+  BackupStillGrowing: 'If this lasts, stop the original cluster, and check the clocks.',
+  BackupReplaced: 'Restore that cluster instead.',
+  BackupIncomplete: 'Unless a replica is late, set `spec.bootstrap.fromBackup.acceptLoss`, and lose the later writes.',
+  DecryptionFailed: 'Name the Secret with the private key in `spec.bootstrap.fromBackup.decryptionSecret`.',
+  SnapshotNotFound:
+    'Wait for a late replica. Or start empty: set another `spec.backup.destination.prefix`, and the policy IfPresent.',
+  SnapshotUnclear: 'Choose one of them.',
+};
+
+function fromBackupAdvice(o: Observed, reason: Reason = 'RestoreFailed'): string {
+  return `${fromBackupAdviceByReason[reason] ?? 'Fix what the message names.'} To choose a backup yourself, run ${listBackupsCommand(o)}.`;
+}

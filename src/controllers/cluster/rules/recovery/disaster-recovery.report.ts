@@ -1,0 +1,108 @@
+// Warnings about a cluster that has started empty beside backups, or that can do so after a disaster. Pure.
+import { earlierBackupsWarning, fromBackupPolicy, hasRestoredData } from '../../../../crd/helpers/from-backup.ts';
+import { labels } from '../../../../crd/labels.ts';
+import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
+import { hasNoOwner } from '../../../../kube/objects.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { isCopy, recoverableClaims } from '../../assess/retained.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { recoveriesOf } from '../outages/quorum-loss.report.ts';
+import { kubectl } from '../shared/commands.ts';
+import type { Warning } from '../shared/warning.ts';
+
+/**
+ * Warns that the cluster has started empty, although its store has backups of an earlier etcd cluster.
+ * That ID comes from the recorder, which lists often, or else from the newest snapshot of a schedule.
+ * Everybody with `edit` rights can write the recorder's note.
+ */
+export function startedEmptyWarning(o: Observed): Warning | undefined {
+  if (o.cluster.status?.bootstrap === undefined || hasRestoredData(o.cluster)) return undefined;
+  const clusterID = (o.history === undefined ? (o.schedules ?? []) : [o.history])
+    .map(({ earlierClusterID = '' }) => earlierClusterID)
+    .find((id) => /^[\da-f]{1,16}$/.test(id));
+  return clusterID === undefined
+    ? undefined
+    : { reason: 'EarlierBackups', ...earlierBackupsWarning(clusterName(o), clusterID) };
+}
+
+/** Names the restored objects of old members. Only beside a working cluster: otherwise they can be the last copy. */
+export function leftoverWarning(o: Observed): Warning | undefined {
+  const copies = o.retained.filter((r) => isCopy(o, r) && !r.deleting).map(({ name }) => name);
+  const services = o.services.filter(hasNoOwner).flatMap(({ metadata }) => metadata?.labels?.[labels.member] ?? []);
+  const originals = [...o.members, ...o.retained.filter((r) => !isCopy(o, r))].map(({ name }) => name);
+  const names = [...new Set([...copies, ...services])].filter((name) => !originals.includes(name));
+  if (names.length === 0 || !o.membership.known) return undefined;
+  // Users remove the cluster's label from a PVC that they want to keep.
+  const selector = `${labels.cluster},${labels.member} in (${names.join()})`;
+  return {
+    reason: 'LeftoverObjects',
+    message: `Restored objects of old members are left: ${formatShortList(names)}.${describeOwnData(o, copies)}`,
+    action: `If the cluster has the data that you need, run ${kubectl(o, `delete pods,services,configmaps,pvc -l '${selector}'`)}.`,
+  };
+}
+
+/** A sentence on what the cluster has of the data on these copies. */
+function describeOwnData(o: Observed, copies: readonly string[]): string {
+  const { survivor = '' } = { ...recoveriesOf(o)?.at(-1) };
+  if (copies.includes(survivor)) return ' The data is from one of these copies, and lacks later writes.';
+  const hasStartedEmpty = o.cluster.status?.bootstrap !== undefined && !hasRestoredData(o.cluster);
+  return hasStartedEmpty && recoverableClaims(o).length > 0
+    ? ' The cluster started without their data. Only a new EtcdCluster can recover it.'
+    : '';
+}
+
+/**
+ * Warns that the cluster can start empty after a disaster: its backups are on a PVC, and the `fromBackup` policy
+ * IfPresent accepts an empty one.
+ */
+export function backupVolumeWarning({ cluster: { spec } }: Observed): Warning | undefined {
+  if (fromBackupPolicy(spec) !== 'IfPresent' || spec.backup?.destination?.type !== 'VolumeClaim') return undefined;
+  return {
+    reason: 'BackupVolumeCanBeEmpty',
+    message:
+      'After a disaster, this cluster can start empty: the PVC with its backups can come back empty, and IfPresent accepts that.',
+    action: 'After the first backup, set spec.bootstrap.fromBackup.policy to Required.',
+  };
+}
+
+/**
+ * Warns of what in the manifest of a running cluster would keep `bootstrap.fromBackup` from restoring it after a
+ * disaster.
+ */
+export function fromBackupBlockedWarning({ cluster: { spec, status } }: Observed): Warning | undefined {
+  const { fromBackup } = { ...spec.bootstrap };
+  if (fromBackup === undefined || fromBackup.policy === 'Never' || status?.clusterID === undefined) return undefined;
+  const obstacle =
+    fromBackup.policy === undefined ? missingPolicyObstacle : (otherSourceObstacle(spec) ?? decryptionObstacle(spec));
+  return (
+    obstacle && {
+      reason: 'FromBackupBlocked',
+      message: `After a disaster, this manifest would not restore the newest backup: ${obstacle.why}.`,
+      action: obstacle.action,
+    }
+  );
+}
+
+const missingPolicyObstacle = { why: 'the default policy is Never', action: 'Set spec.bootstrap.fromBackup.policy.' };
+
+/** The cause and the advice if `spec.standby` or `bootstrap.restore` takes precedence over `bootstrap.fromBackup`. */
+function otherSourceObstacle({ standby, bootstrap }: EtcdClusterSpec) {
+  if (standby !== undefined)
+    return { why: 'spec.standby goes first', action: 'Remove spec.standby after the cutover.' };
+  return (
+    bootstrap?.restore && {
+      why: 'spec.bootstrap.restore goes first',
+      action: 'Remove spec.bootstrap.restore. The data stays.',
+    }
+  );
+}
+
+/** The cause and the advice if backups are encrypted, and `bootstrap.fromBackup` names no decryption Secret. */
+const decryptionObstacle = ({ backup, bootstrap }: EtcdClusterSpec) =>
+  (backup?.encryption?.recipients ?? []).length === 0 || bootstrap?.fromBackup?.decryptionSecret !== undefined
+    ? undefined
+    : {
+        why: 'it names no private key',
+        action: 'Set spec.bootstrap.fromBackup.decryptionSecret. Only a restore reads that Secret.',
+      };

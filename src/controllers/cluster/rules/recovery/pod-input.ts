@@ -1,0 +1,75 @@
+// What the restore Pod of a member is built from: the request, the spec, and what the status knows of the replaced
+// cluster. Pure.
+import { takesRevisionFromClock } from '../../../../crd/helpers/from-backup.ts';
+import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
+import { durationMs } from '../../../../values/duration.ts';
+import { rfc3339 } from '../../../../values/time.ts';
+import { backupSizeThatGrows } from '../../assess/growth.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { hasDatabaseOnly, survivorOf } from '../../assess/survivor.ts';
+import { specForMember } from '../../assess/volumes.ts';
+import type { RestorePodInput, RestoreTerms } from '../../desired/restore-pod.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { Bootstrap } from '../../steps/cluster.ts';
+import { isRestoringFromBackup } from './from-backup.ts';
+import { lineageOf } from './newest.ts';
+
+/**
+ * All that the restore Pod of the member is built from. Undefined while the operator does not know where the data is,
+ * or its own image.
+ */
+export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMember): RestorePodInput | undefined {
+  const { location, program } = o.restore ?? {};
+  const { restore, token, version } = record;
+  if (program === undefined) return undefined;
+  const cluster = clusterName(o);
+  const spec = specForMember(o, m);
+  const {
+    recoveries = [],
+    highestRaftIndex: replacedIndex,
+    highestRevision: replacedRevision,
+  } = o.cluster.status ?? {};
+  const replaced = recoveries.length;
+  const place = { member: m.name, peerURL: m.peerURL, replaced, replacedIndex, needsAuth: needsAuthInData(o.cluster) };
+  const input = {
+    cluster,
+    spec,
+    settings: o.settings,
+    version,
+    token,
+    program,
+    replacedRevision,
+    revisionFromClock: takesRevisionFromClock(o.cluster),
+    maxDatabaseBytes: backupSizeThatGrows(o),
+    ...place,
+  };
+  const survivor = survivorOf(o, record);
+  // After a loss of quorum, the list already has this recovery.
+  if (survivor !== undefined)
+    return {
+      ...input,
+      survivor,
+      isDatabaseOnly: hasDatabaseOnly(o, survivor),
+      ...(restore && { restore }),
+      replaced: Math.max(0, replaced - 1),
+    };
+  return (
+    location && restore && { ...input, restore, location, terms: restoreTermsOf(o), lineage: lineageOf(o, restore) }
+  );
+}
+
+/**
+ * The replay options that depend on what triggered a restore: the backup interval for `fromBackup`, the creation time
+ * of its EtcdOperation, or `orLess` (less data is accepted) for an automatic restore, which happens only where no
+ * member has data.
+ */
+function restoreTermsOf(o: Observed): RestoreTerms {
+  const { cluster, restoreAsked } = o;
+  if (isRestoringFromBackup(o))
+    return { fromBackup: { intervalMs: durationMs(cluster.spec.backup?.history?.interval ?? '2s') } };
+  const { restore } = cluster.status ?? {};
+  if (restore === undefined) return {};
+  if (restore.operation === undefined) return { orLess: true };
+  return restoreAsked === undefined ? {} : { askedTime: rfc3339(restoreAsked.createdAt) };
+}

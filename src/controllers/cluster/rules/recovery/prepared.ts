@@ -1,0 +1,118 @@
+// What prepared members are created from, when they give way, and how long a restore waits for them. Pure.
+// Why members are prepared: docs/decisions/0023-restores.md
+import { annotations, labels } from '../../../../crd/labels.ts';
+import type { KubeObject } from '../../../../kube/objects.ts';
+import { awaitsRestore } from '../../assess/data.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { memberProblem } from '../../assess/member-problems.ts';
+import { awaitsTicket } from '../../assess/members.ts';
+import { awaitsPlatform, isPodStartOverdue } from '../../assess/pod-start.ts';
+import type { Preparation } from '../../assess/prepared.ts';
+import { hasTimerLasted, podlessTimer, timerStartedAt } from '../../assess/timers.ts';
+import { withoutClusterUID } from '../../desired/names.ts';
+import { memberSelector } from '../../desired/services.ts';
+import type { ObservedMember, PreparedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { PodFacts } from '../../observed/pod.ts';
+import { createMembersSteps, createPodStep } from '../../steps/member.ts';
+import type { Step } from '../../steps/step.ts';
+import { unschedulableMembers } from '../membership/new-members.ts';
+import { kubectl } from '../shared/commands.ts';
+import { stalled, type Held } from '../shared/rule.ts';
+import { explainStuckPods } from '../shared/terminating.ts';
+import { waitForData, type RestoreContext } from './restore.ts';
+
+/**
+ * Whether the room or quota of prepared members is possibly needed: Kubernetes refuses another object, or a member of
+ * a cluster that still serves finds no node.
+ */
+export const isRoomNeeded = (o: Observed): boolean =>
+  o.refused?.isRefused === true || (o.membership.known && unschedulableMembers(o).length > 0);
+
+/**
+ * The observation as it will be once the old members are gone. Their canary, TLS modes and authentication must not
+ * shape the new Pods: the restored data has other users, for example.
+ */
+function asNewCluster({ auth: _, ...o }: Observed, { first, joining }: Preparation): Observed {
+  const { clusterID: __, ...status } = o.cluster.status ?? { observedGeneration: -1 };
+  const membership = { known: false, why: 'the new cluster has not started' } as const;
+  return { ...o, cluster: { ...o.cluster, status }, members: [first, ...joining], membership };
+}
+
+const podSettings = (o: Observed, { record, first, old }: Preparation) =>
+  ({
+    version: first.latch.version ?? record.version,
+    role: 'learner',
+    vacating: old.map(({ name }) => name),
+    selector: withoutClusterUID(memberSelector(clusterName(o))),
+  }) as const;
+
+/**
+ * The step that creates the first member's Pod. Like its PVC, it lacks the UID label of the cluster until the data is
+ * replaced, so that no release takes it for a new member of the old cluster.
+ */
+export function prepareFirstPodStep(o: Observed, preparation: Preparation, node: string | undefined): Step {
+  const wanted = { ...podSettings(o, preparation), member: preparation.first.name, node };
+  const step = createPodStep(asNewCluster(o, preparation), wanted);
+  const pod = markedAsPrepared(step.pod, preparation);
+  if (o.successor === undefined) return { ...step, pod };
+  const detached = withoutClusterUID(pod.metadata?.labels);
+  return { ...step, pod: { ...pod, metadata: { ...pod.metadata, labels: detached } } };
+}
+
+/** The steps that create what these joining members lack of PVC, Service and Pod. */
+export const prepareJoiningSteps = (o: Observed, preparation: Preparation, names: readonly string[]): Step[] =>
+  createMembersSteps(asNewCluster(o, preparation), names, podSettings(o, preparation)).flatMap((step): Step[] => {
+    if (step.kind === 'CreatePod') return [{ ...step, pod: markedAsPrepared(step.pod, preparation) }];
+    if (step.kind !== 'CreateClaim') return [step];
+    const exists = preparation.joining.some(({ name }) => name === step.member);
+    return exists ? [] : [{ ...step, claim: markedAsPrepared(step.claim, preparation) }];
+  });
+
+const markedAsPrepared = <T extends KubeObject>(object: T, { record }: Preparation): T => ({
+  ...object,
+  metadata: { ...object.metadata, labels: { ...object.metadata?.labels, [labels.preparedFor]: record.token } },
+});
+
+/** Whether the member would get another version or another Pod now. */
+export function isOutdatedPreparation(o: Observed, preparation: Preparation, m: PreparedMember): boolean {
+  const { name: member, pod, latch } = m;
+  const settings = podSettings(o, preparation);
+  if (pod === undefined) return latch.version !== settings.version;
+  const { pod: wanted } = createPodStep(asNewCluster(o, preparation), { ...settings, member });
+  const notes = wanted.metadata?.annotations ?? {};
+  return pod.podHash !== notes[annotations.podHash] || pod.imageHash !== notes[annotations.imageHash];
+}
+
+/** Whether Kubernetes has refused the first member's Pod. Once the restore Pod has freed its quota, it is tried again. */
+export function isFirstPodRefused(o: Observed, first: ObservedMember): boolean {
+  const since = awaitsRestore(first) ? 0 : (timerStartedAt(o, podlessTimer(first)) ?? Infinity);
+  return (o.earlier?.refusedInBackground ?? []).some(({ target, at }) => target === first.name && at >= since);
+}
+
+/** How long a restore in place waits for a Pod whose creation fails without a refusal, as with a broken webhook. */
+const podCreationTimeoutMs = 10_000;
+
+/** A Pod that has ended before its start was refused by the kubelet. */
+const lacksRoom = ({ unschedulableSince, finished }: PodFacts): boolean => unschedulableSince !== undefined || finished;
+
+const getsNoPod = (o: Observed, first: ObservedMember): boolean =>
+  isRoomNeeded(o) || isFirstPodRefused(o, first) || hasTimerLasted(o, podlessTimer(first), podCreationTimeoutMs);
+
+/**
+ * Keeps the old members serving until the Pod of the restored one lacks only its ticket. Not if that Pod gets no node
+ * or quota, or does not start for minutes: it possibly needs what the old members hold.
+ */
+export function waitForFirstPod(o: Observed, context: RestoreContext, first: ObservedMember): Held | undefined {
+  const m = o.prepared?.find(({ name }) => name === first.name);
+  const next = 'The operator then stops the old members.';
+  const waiting = waitForData({ ...context, next }, `The data is complete. The Pod of ${first.name} is starting.`);
+  if (m?.pod === undefined) return getsNoPod(o, first) ? undefined : waiting;
+  if (m.pod.deleting) return { ...waiting, ...explainStuckPods(o, [m]) };
+  if (awaitsTicket(m) || lacksRoom(m.pod)) return undefined;
+  if (awaitsPlatform(m)) return isPodStartOverdue(o, m) ? undefined : waiting;
+  return stalled('NewMemberStuck', `${context.impact}: ${m.name} cannot start (${memberProblem(m)}).`, {
+    next: 'The operator stops no old member before that.',
+    action: `Correct the cause, or the spec. For details run ${kubectl(o, `describe pod ${m.name}`)}.`,
+  });
+}

@@ -1,0 +1,359 @@
+// An EtcdOperation of type Restore: the data of a snapshot replaces that of the cluster. The old members serve until
+// the new data is complete, and its Pod is ready to start. Then they end, and only then the restored member starts. Their PVCs stay, and only a person
+// deletes them.
+// Why in this order: docs/decisions/0023-restores.md
+import { isOwnRestore, operationNoteFor } from '../../../../crd/helpers/operation-note.ts';
+import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
+import type { Reason } from '../../../../crd/reasons.ts';
+import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
+import type { Restore } from '../../../../crd/schema/restore.ts';
+import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
+import { rfc3339 } from '../../../../values/time.ts';
+import { dataLossReason } from '../../assess/data.ts';
+import { damagedFileOf } from '../../assess/disk-faults.ts';
+import { clusterName, isFormerMember, isRecovering, wasKnown } from '../../assess/identity.ts';
+import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
+import { noLogEntry, possiblyRuns } from '../../assess/survivor.ts';
+import { isHibernated, specProblems } from '../../assess/wanted.ts';
+import { memberLabels } from '../../desired/names.ts';
+import { notedTLS } from '../../desired/tls.ts';
+import { isQuarantined } from '../../observed/latch.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { stoppingReason } from '../../observed/pod.ts';
+import { parseReachedNote, restoreResultOf } from '../../observed/restore/reached.ts';
+import { deleteClaim, latchStep } from '../../steps/claim.ts';
+import type { Bootstrap } from '../../steps/cluster.ts';
+import { unusedMemberNames, createDetachedClaimStep, deleteMemberSteps } from '../../steps/member.ts';
+import { deleteService } from '../../steps/objects.ts';
+import { deleteRestorePod } from '../../steps/other-pods.ts';
+import { closeGate, deletePod } from '../../steps/pod.ts';
+import type { Step } from '../../steps/step.ts';
+import { deleteTicket } from '../../steps/ticket.ts';
+import { bootstrapSettingsOf, type BootstrapSettings } from '../membership/new-members.ts';
+import { isSnapshotRecoveryDue, lastResortSnapshot } from '../outages/quorum-loss.ts';
+import { kubectl, operationResourceRef } from '../shared/commands.ts';
+import {
+  act,
+  actIfAny,
+  wait,
+  waitUntil,
+  withLowPriority,
+  type Act,
+  type Rule,
+  type RuleVerdict,
+} from '../shared/rule.ts';
+import { explainStuckPods } from '../shared/terminating.ts';
+import { recoverFromSurvivors } from './continue-with-data.ts';
+import { handleLostVolumes } from './lost-volumes.ts';
+import { isRestoreToOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from './newest.ts';
+import { waitForFirstPod } from './prepared.ts';
+import { readRaftLogs } from './raft-logs.ts';
+import {
+  isOfDeletedSnapshot,
+  restoreData,
+  snapshotRecreatedMessage,
+  waitForCertificates,
+  waitForData,
+  waitForRestorePrerequisites,
+  type RestoreContext,
+} from './restore.ts';
+
+export const restoreInPlaceRule: Rule = {
+  name: 'restore-in-place',
+  does: 'Replaces the data of the cluster with that of a snapshot, if an EtcdOperation asks for that. Ends the old members, also after a loss of quorum.',
+  avoids: 'Old members serve beside the restored one, or the old data ends before the new data is complete.',
+  decide(o) {
+    const { clusterID, restore, bootstrap } = o.cluster.status ?? {};
+    if (isRecovering(o))
+      return adoptRestoredClaim(o) ?? stopOldMembers(o) ?? (bootstrap && handleLostVolumes(o, bootstrap));
+    // With an invalid spec, the old members would end, and the new one would not start.
+    if (clusterID === undefined || specProblems(o).length > 0) return undefined;
+    return restore === undefined ? beginRestore(o) : continueRestore(o, clusterID, restore);
+  },
+};
+
+function beginRestore(o: Observed): RuleVerdict | undefined {
+  const restore = requestedRestore(o);
+  if (restore === undefined || isHibernated(o) || o.cluster.spec.storage.medium === 'Memory') return undefined;
+  const by = operationNoteFor(o.restoreAsked);
+  const bootstrap = {
+    token: o.freshToken,
+    ...restoredMemberSettings(o, restore),
+    members: [...unusedMemberNames(o, 1)],
+  };
+  const message =
+    by.operation === undefined
+      ? 'No member has data. The operator restores the last snapshot, as recovery.quorumLoss says.'
+      : `EtcdOperation ${by.operation} asks for a restore. The operator stops no member until the new data is complete.`;
+  return act('RestoringSnapshot', message, [
+    { kind: 'RecordRestore', restore: { ...by, ...authRequirementOf(o), bootstrap } },
+  ]);
+}
+
+/** `needsAuth` for the restore record, if the restored data must have authentication on. */
+const authRequirementOf = ({ cluster }: Observed) => (needsAuthInData(cluster) ? { needsAuth: true } : {});
+
+/**
+ * The bootstrap settings of the restored member. Without a version in the spec, the cluster keeps its own: the default
+ * of the operator changes from release to release.
+ */
+function restoredMemberSettings(o: Observed, restore?: Restore): BootstrapSettings {
+  const { spec, status } = o.cluster;
+  const choice = bootstrapSettingsOf(o, restore);
+  const noted = presumedVoters(o).flatMap(({ latch }) => latch.version ?? []);
+  return {
+    ...choice,
+    version: spec.version ?? noted.sort(compareVersionStrings).at(-1) ?? status?.version ?? choice.version,
+  };
+}
+
+/** The restore that an EtcdOperation requests, or else the one that `spec.recovery.quorumLoss` makes due. */
+const requestedRestore = (o: Observed): Restore | undefined =>
+  o.restoreAsked?.restore ?? (isSnapshotRecoveryDue(o) ? lastResortSnapshot(o) : undefined);
+
+/** Whether the recorded restore is still requested. The operator does not need to find the snapshot again for that. */
+const isStillRequested = (o: Observed, note: RestoreStatus): boolean =>
+  o.restoreAsked === undefined
+    ? note.operation === undefined && isSnapshotRecoveryDue(o)
+    : isOwnRestore(note, o.restoreAsked, o.successor?.claim?.createdAt);
+
+function continueRestore(o: Observed, clusterID: string, restore: RestoreStatus): RuleVerdict | undefined {
+  const why = cancellationCause(o, restore);
+  if (why !== undefined) return cancelRestore(o, why);
+  if (isHibernated(o)) return undefined;
+  return (restore.bootstrap.reached === undefined ? restoreFromStore : restoreFromMemberVolumes)(o, clusterID, restore);
+}
+
+/** Restores from the backup store to a new PVC, and then replaces the cluster's data with it. */
+function restoreFromStore(o: Observed, clusterID: string, restore: RestoreStatus): RuleVerdict | undefined {
+  const purpose = inPlaceRestoreContext(o, restore);
+  const { successor } = o;
+  if (successor?.claim === undefined)
+    return waitForRestorePrerequisites(o, purpose) ?? createSuccessorClaim(o, restore);
+  if (successor.claim.deleting) return waitForData(purpose, `The PVC ${successor.name} is being deleted.`);
+  const verdict = restoreData(o, purpose, successor);
+  if (verdict !== undefined) return verdict.kind === 'act' ? withLowPriority(verdict) : verdict;
+  return (
+    ensureNewestWrites(o, restore, successor) ??
+    waitForCertificates(o, notedTLS(successor.latch), purpose.impact) ??
+    waitForFirstPod(o, purpose, successor) ??
+    commitDataReplacement(o, clusterID, restore, successor)
+  );
+}
+
+/**
+ * Keeps an in-place restore to the newest point in time from losing writes made since the continuous backup was read.
+ * It takes the data from the members' volumes if they possibly still accept writes, or else restarts the restore if the
+ * backup possibly lacked some.
+ */
+function ensureNewestWrites(o: Observed, restore: RestoreStatus, { latch }: ObservedMember): RuleVerdict | undefined {
+  const reached = parseReachedNote(latch);
+  if (reached === undefined || !isRestoreToOwnNewest(o, restore, reached)) return undefined;
+  if (possiblyAcceptsWrites(o)) {
+    const noted = { ...restore, bootstrap: { ...restore.bootstrap, reached } };
+    return act('RestoringSnapshot', stillWritingMessage, [{ kind: 'RecordRestore', restore: noted }]);
+  }
+  const until = lastWritesStoredAt(o, reached);
+  if (until === undefined) return undefined;
+  const message = 'The history possibly lacked the last writes of the cluster, so the restore begins again.';
+  return o.now < until
+    ? waitUntil(until, waitForData(inPlaceRestoreContext(o, restore), message))
+    : cancelRestore(o, message);
+}
+
+/**
+ * The status message when a restore to the newest point in time uses the members' volumes, because they still accept
+ * writes.
+ */
+const stillWritingMessage =
+  'The history can be restored, but the members still accept writes. So the operator takes the newest data from their volumes.';
+
+/**
+ * Stops the old members, and gives the new one the data of the member with the longest log, as after a loss of quorum.
+ */
+function restoreFromMemberVolumes(o: Observed, clusterID: string, { bootstrap }: RestoreStatus): RuleVerdict {
+  if (!possiblyAcceptsWrites(o))
+    return cancelRestore(o, 'The members no longer accept writes, so the restore begins again.');
+  return (
+    discardRestoredData(o, stillWritingMessage) ??
+    recoverFromSurvivors(o, clusterID, operationNoteFor(o.restoreAsked), bootstrap.restore)
+  );
+}
+
+/** Why the recorded restore is cancelled or must begin again; undefined if it goes on. */
+function cancellationCause(o: Observed, restore: RestoreStatus): string | undefined {
+  if (!isStillRequested(o, restore))
+    return 'No EtcdOperation asks for the restore any more. The operator deletes what it has prepared.';
+  if (isOfDeletedSnapshot(o, o.successor)) return snapshotRecreatedMessage;
+  return isHibernated(o) || !hasRestoreSpecChanged(o, restore)
+    ? undefined
+    : 'The spec has changed, so the restore begins again.';
+}
+
+/**
+ * Whether the spec has changed in a way that restarts the restore. The snapshot possibly needs another version or a
+ * larger volume, and both are fixed from the creation of the PVC on.
+ */
+function hasRestoreSpecChanged(o: Observed, { bootstrap, needsAuth }: RestoreStatus): boolean {
+  // Delegations have come since then, and nobody has checked the data that is already restored.
+  if (needsAuth !== true && needsAuthInData(o.cluster)) return true;
+  const { version, storage } = restoredMemberSettings(o);
+  return !deepEqual({ version, storage }, { version: bootstrap.version, storage: bootstrap.storage });
+}
+
+const inPlaceRestoreContext = (o: Observed, { bootstrap, operation }: RestoreStatus): RestoreContext => ({
+  record: bootstrap,
+  impact: 'The data of the snapshot does not replace the old data yet',
+  next: 'The operator stops no old member until the new data is complete.',
+  correct:
+    operation === undefined
+      ? 'For another snapshot, create an EtcdOperation of type Restore.'
+      : `To change the restore, run ${kubectl(o, `delete ${operationResourceRef(operation)}`)}, and create another one.`,
+  lacks: [],
+});
+
+function createSuccessorClaim(o: Observed, { bootstrap }: RestoreStatus): Act | undefined {
+  const [member = ''] = bootstrap.members;
+  const step = createDetachedClaimStep(o, { member, version: bootstrap.version });
+  return withLowPriority(
+    act('RestoringSnapshot', `The operator creates the PVC ${member} for the data of the snapshot.`, [step]),
+  );
+}
+
+/** Deletes the restore Pod and the new PVC. No client has written to its data. */
+function discardRestoredData({ successor }: Observed, message: string): RuleVerdict | undefined {
+  const steps = successor === undefined ? [] : [...deleteRestorePod(successor), ...deleteClaim(successor)];
+  return actIfAny('RestoringSnapshot', message, steps);
+}
+
+/** Deletes what was prepared, and then clears the restore from the status. */
+const cancelRestore = (o: Observed, message: string): RuleVerdict =>
+  discardRestoredData(o, message) ?? act('RestoringSnapshot', message, [{ kind: 'RecordRestore' }]);
+
+/**
+ * Records in the status that the restored data replaces the old, before anything is stopped. From then on, it cannot be
+ * undone.
+ */
+function commitDataReplacement(
+  o: Observed,
+  clusterID: string,
+  restore: RestoreStatus,
+  successor: ObservedMember,
+): RuleVerdict {
+  const time = rfc3339(o.now);
+  const bootstrap = { ...restore.bootstrap, ...restoreResultOf(successor.latch), startTime: time };
+  const recovery = { clusterID, time, ...operationNoteFor(o.restoreAsked) };
+  const { warning = 'The data of the snapshot is complete. The operator now stops the old members.' } =
+    bootstrap.reached ?? {};
+  return act('ReplacingData', warning, [{ kind: 'ReplaceData', bootstrap, recovery }]);
+}
+
+/** Makes the restored PVC that of the first member. The rule `restore` then starts the member. */
+function adoptRestoredClaim(o: Observed): RuleVerdict | undefined {
+  const { name = '', claim } = o.successor ?? {};
+  if (claim === undefined) return undefined;
+  const metadata = { labels: memberLabels(clusterName(o), name) };
+  const adoption = act('ReplacingData', `The restored PVC ${name} becomes that of the first member.`, [
+    { kind: 'AdoptClaim', member: name, uid: claim.uid, metadata },
+  ]);
+  return { ...adoption, lacks: 'everything' };
+}
+
+// Other data replaces that of the whole cluster. The old members end before the first new one starts, and their PVCs
+// stay.
+
+/** Stops the old members, and compares the logs of survivors. Undefined when no old member is left. */
+function stopOldMembers(o: Observed): RuleVerdict | undefined {
+  const record = o.cluster.status?.bootstrap;
+  const old = o.members.filter(({ name }) => name !== record?.members[0]);
+  const { reason, message, next } = shutdownMessagesFor(record, old);
+  const ending = old.filter((m) => m.pod !== undefined && !isGivenUpAndUnreachable(o, m));
+  // Otherwise a refused step lets the rule `pods` create the Pods again.
+  const end = (steps: readonly Step[]): RuleVerdict | undefined => {
+    const doing = actIfAny(reason, message, steps, { next });
+    return doing && { ...doing, lacks: 'everything' };
+  };
+  return (
+    end(old.flatMap((m) => stopMemberSteps(o, m))) ??
+    (ending.length > 0
+      ? wait(reason, message, { next, ...explainStuckPods(o, ending), lacks: 'everything' })
+      : undefined) ??
+    (record && readSurvivorLogs(o, record, old)) ??
+    end(old.flatMap(releaseMemberSteps))
+  );
+}
+
+interface ShutdownMessages {
+  readonly reason: Reason;
+  readonly message: string;
+  readonly next: string;
+}
+
+const shutdownMessagesFor = (record: Bootstrap | undefined, old: readonly ObservedMember[]): ShutdownMessages =>
+  record?.survivors === undefined
+    ? {
+        reason: 'ReplacingData',
+        message: `Clients cannot use the cluster: the data of a snapshot replaces that of ${formatMemberNames(old)}.`,
+        next: 'The cluster then starts with the data of the snapshot. The old PVCs stay.',
+      }
+    : {
+        reason: 'RecoveringQuorum',
+        message: `Clients cannot use the cluster: the operator stops the members that are left of ${formatMemberNames(old)}.`,
+        next: 'A new etcd cluster then starts with the data that is left. The old PVCs stay.',
+      };
+
+/**
+ * The steps that mark an old member's PVC as superseded, and delete its other objects. Without the note, the PVC could
+ * become part of a cluster again.
+ */
+function stopMemberSteps(o: Observed, m: ObservedMember): Step[] {
+  if (isUnusedReplacement(m)) return deleteMemberSteps(m);
+  const isNoted = m.claim === undefined || isQuarantined(m.latch);
+  // Only the Pod shows that a disk is empty, so this is the last chance to note it. The data of a member that was
+  // removed earlier can be of any age.
+  const isUsable = dataLossReason(o, m) === undefined && damagedFileOf(m) !== 'Database' && !isFormerMember(o, m);
+  const empty = isUsable ? {} : { lastEntry: noLogEntry };
+  const noted = isNoted ? [] : latchStep(m, { removed: 'Superseded', ...empty });
+  return [...noted, ...leaveClientService(o, m), ...deletePod(m), ...deleteTicket(m), ...deleteService(m)];
+}
+
+/**
+ * Closes the readiness gate before the Pod is deleted. Without a ready Pod, kube-proxy uses terminating ones, even
+ * shortly after their network is gone. A dial would then hang for a minute, long after the new cluster serves.
+ */
+const leaveClientService = (o: Observed, m: ObservedMember): Step[] =>
+  m.pod?.deleting === false ? closeGate(o, m, stoppingReason, 'The operator replaces the data of the cluster.') : [];
+
+/** Whether this is a replacement that was prepared, and that etcd never knew. No member ever ran on its PVC. */
+const isUnusedReplacement = (m: ObservedMember): boolean =>
+  m.latch.version !== undefined && m.latch.restored === undefined && !wasKnown(m);
+
+/**
+ * Whether a person gave this member up, and its node does not answer or cannot be read. The operator then does not wait
+ * for its Pod to end.
+ */
+const isGivenUpAndUnreachable = (o: Observed, m: ObservedMember): boolean =>
+  (possiblyRuns(o, m) || (!m.answer.reachable && o.nodes[m.pod?.node ?? ''] === undefined)) &&
+  o.cluster.status?.recoveries?.at(-1)?.givenUp?.includes(m.name) === true;
+
+/** The steps that detach the Pod and PVC of a given-up member from the cluster. */
+const releaseMemberSteps = ({ name, claim, pod }: ObservedMember): Step[] => [
+  ...(pod === undefined ? [] : [{ kind: 'ReleasePod', member: name, uid: pod.uid } as const]),
+  ...(claim === undefined ? [] : [{ kind: 'ReleaseClaim', member: name, uid: claim.uid } as const]),
+];
+
+/**
+ * Finds the last log entry of each survivor, if there are several: the one with the longest log has all that the others
+ * have.
+ */
+function readSurvivorLogs(o: Observed, record: Bootstrap, old: readonly ObservedMember[]): RuleVerdict | undefined {
+  const { survivors = [] } = record;
+  if (survivors.length < 2) return undefined;
+  return readRaftLogs(
+    o,
+    record,
+    old.filter(({ name }) => survivors.includes(name)),
+  );
+}

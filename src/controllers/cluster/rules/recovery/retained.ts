@@ -1,0 +1,118 @@
+// What a new cluster says while objects of an earlier one are in its way. Each advice names only choices that work.
+// Pure.
+import { bootstrapRestoreOf } from '../../../../crd/helpers/from-backup.ts';
+import { annotations, labels } from '../../../../crd/labels.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
+import { formatMemberNames } from '../../assess/members.ts';
+import {
+  adoptableClaims,
+  isCopy,
+  orphanedPods,
+  recoverableClaims,
+  whyNoMember,
+  whyUnusableCopy,
+} from '../../assess/retained.ts';
+import { noLogEntry } from '../../assess/survivor.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { RetainedObject } from '../../observed/retained.ts';
+import { kubectl } from '../shared/commands.ts';
+import { stalled, type RuleVerdict } from '../shared/rule.ts';
+
+/** Stalls until `spec.bootstrap.retainedClaims` has a value that fits the objects. */
+export function stallForChoice(o: Observed): RuleVerdict {
+  if (adoptableClaims(o).length > 0)
+    return stallOnRetained(
+      `an old cluster with the same name left PVCs, possibly with data: ${formatMemberNames(o.retained.filter(({ kind }) => kind === 'Claim'))}`,
+      `To continue with the old data, ${editsFor(o, 'Adopt')}. To ${otherStart(o)} beside the PVCs, set it to Ignore.`,
+    );
+  const copies = recoverableClaims(o);
+  if (copies.length === 0) return stallOnUnusable(o);
+  return stallOnRetained(
+    `the PVCs of an old cluster are copies, which lack later writes and cannot be adopted: ${formatMemberNames(copies)}`,
+    `To continue with the copies, ${editsFor(o, 'Recover')}. To ${otherStart(o)}${bootstrapRestoreOf(o.cluster) === undefined ? '' : ', which can be newer'}, set it to Ignore.`,
+  );
+}
+
+/** The edits without which `Recover` cannot use copies. */
+export const editsBeforeRecovery = ({ cluster: { spec } }: Observed): readonly string[] => [
+  ...(spec.standby === undefined ? [] : ['remove spec.standby']),
+  ...(spec.storage.medium === 'Memory' ? ['set spec.storage.medium to Disk'] : []),
+];
+
+const editsFor = (o: Observed, choice: 'Adopt' | 'Recover'): string =>
+  [
+    ...(o.cluster.spec.bootstrap?.restore === undefined ? [] : ['remove spec.bootstrap.restore']),
+    ...(choice === 'Recover' ? editsBeforeRecovery(o) : []),
+    `set spec.bootstrap.retainedClaims to ${choice}`,
+  ].join(' and ');
+
+/** What `Ignore` leads to. */
+function otherStart({ cluster }: Observed): string {
+  if (cluster.spec.standby !== undefined) return 'start as a standby';
+  return bootstrapRestoreOf(cluster) === undefined ? 'start with an empty cluster' : 'start from the store';
+}
+
+/** Stalls because nothing that is left belongs to a usable member. */
+export function stallOnUnusable(o: Observed): RuleVerdict {
+  const pods = orphanedPods(o).map(retainedResourceRef);
+  const first = pods.length === 0 ? '' : `run ${kubectl(o, `delete ${pods.join(' ')}`)}, and `;
+  return stallOnRetained(
+    `the operator cannot take over what the old cluster left: ${formatNotAdopted(o, o.retained)}`,
+    `${otherDataAdvice(o)}To ${otherStart(o)}, ${first}set spec.bootstrap.retainedClaims to Ignore.${storeAdvice(o)}`,
+  );
+}
+
+/** A sentence on how to get data all the same: from superseded PVCs, or from copies whose files came late. */
+function otherDataAdvice(o: Observed): string {
+  const removeNote = (pvcs: readonly RetainedObject[], note: string): string =>
+    kubectl(o, `annotate pvc ${pvcs.map(({ name }) => name).join(' ')} ${note}-`);
+  const old = o.retained.filter((r) => r.latch.removed === 'Superseded' && !r.deleting);
+  if (old.length > 0) return `To continue with the old data, run ${removeNote(old, annotations.removed)}. `;
+  const unread = o.retained.filter((r) => r.latch.lastEntry === noLogEntry && whyNoMember(r) === undefined);
+  return unread.length === 0 ? '' : `To read the copies again, run ${removeNote(unread, annotations.lastEntry)}. `;
+}
+
+/** A sentence on the cluster's own backups, if `Ignore` alone would start without them. */
+function storeAdvice(o: Observed): string {
+  const { backup, standby, storage } = o.cluster.spec;
+  const hasOtherSource = (standby ?? bootstrapRestoreOf(o.cluster)) !== undefined;
+  return backup?.destination === undefined || hasOtherSource || storage.medium === 'Memory'
+    ? ''
+    : ' For the data in the store, first set fromBackup.policy there to Required.';
+}
+
+const stallOnRetained = (why: string, action: string): RuleVerdict =>
+  stalled('RetainedPVCs', `The new cluster does not start: ${why}.`, { action, lacks: 'everything' });
+
+/** Stalls if the PVCs belong to several etcd clusters: they do not say which was the last. */
+export function stallOnSeveralOldClusters(o: Observed, ids: readonly string[]): RuleVerdict {
+  const groups = ids.map((id) =>
+    formatShortList(
+      o.retained.filter((r) => r.latch.clusterID === id).map(({ name }) => name),
+      2,
+    ),
+  );
+  return stalled(
+    'SeveralOldClusters',
+    `The new cluster does not start. The PVCs belong to ${String(ids.length)} old clusters, and the operator can take over only one: ${groups.join('; or ')}.`,
+    {
+      action: `Keep the PVCs of one cluster, and delete the others. To keep their data, remove the label instead: ${kubectl(o, `label pvc NAME ${labels.cluster}-`)}.`,
+      lacks: 'everything',
+    },
+  );
+}
+
+/** Lists objects that are not adopted, with their reasons. Two at most, because a message is short. */
+export const formatNotAdopted = (o: Observed, left: readonly RetainedObject[]): string =>
+  formatShortList(
+    left.map((r) => `${retainedResourceRef(r)} (${notAdoptedCause(o, r)})`),
+    1,
+  );
+
+function notAdoptedCause(o: Observed, r: RetainedObject): string {
+  if (!isCopy(o, r)) return whyNoMember(r) ?? 'of another cluster';
+  return whyUnusableCopy(r) ?? (r.kind === 'Pod' ? 'a copy' : (whyNoMember(r) ?? 'a copy of another PVC'));
+}
+
+export const retainedResourceRef = ({ kind, name }: RetainedObject): string =>
+  `${kind === 'Claim' ? 'pvc' : 'pod'}/${name}`;

@@ -1,0 +1,399 @@
+// The rolling update: changes members to the current spec and version, one at a time, the leader last. A member gets a
+// new image in its Pod, other resources in its Pod, or a new Pod.
+// Danger avoided: a wrong change, or one restart too many, costs quorum. So each restart needs all other voters healthy
+// and connected.
+//
+// A rollout waits for the first of these:
+// 1. An earlier rule that acts, pauses the cluster, or lacks one of the needs of this rule (plan.ts).
+// 2. `rollout.paused`, members that join or leave, or a voter that is not well, is not compared or has failed with the
+//    new spec (below).
+// 3. A maintenance window (membership/restart.ts).
+// 4. The steps before another version, the check of images, and the snapshot before (versions/version-gate.ts,
+//    versions/images.ts).
+// 5. A quorum without the member, and the connections of the others (below).
+// 6. A cordoned node, the PodDisruptionBudget (membership/restart.ts), and the transfer of leadership
+//    (membership/leader-transfer.ts).
+// 7. A dry run of the new Pod (steps/member.ts), and the withdrawal from the client Service (membership/withdrawal.ts).
+//
+// A resize waits only for 1 and for `rollout.paused`, unless it lowers the memory limit (resize.ts).
+//
+// Why it evicts, and does not wait for Ready: docs/decisions/0007-how-a-change-reaches-the-members.md
+import { failuresTolerated } from '../../../../etcd/quorum.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { lacksAdvertisedNodePort } from '../../assess/client-service.ts';
+import { disconnectedWithout } from '../../assess/connections.ts';
+import { isDownInCrashLoop } from '../../assess/crashes.ts';
+import {
+  caughtUpLagEntries,
+  isDown,
+  isRestarting,
+  specFailsToStart,
+  isAwaitedAfterRollout,
+} from '../../assess/down.ts';
+import { isInMemory } from '../../assess/medium.ts';
+import { detailedMemberProblem } from '../../assess/member-problems.ts';
+import {
+  reachableAnswerOf,
+  healthyVoters,
+  isHealthy,
+  isLearner,
+  isOnDeadNode,
+  isVoter,
+  lagOf,
+  formatMemberNames,
+  voterCount,
+} from '../../assess/members.ts';
+import { newMembers } from '../../assess/new-members.ts';
+import { isBehindSpec, isOutdated, needsNewPod } from '../../assess/outdated.ts';
+import { awaitsPlatform, isPodStartOverdue } from '../../assess/pod-start.ts';
+import { isResizable, resizeImpossibleReason } from '../../assess/resize.ts';
+import { isRestartRequested, formatRestartRequester, formatRestartReason } from '../../assess/restart.ts';
+import { areSidecarsProven, describeUnprovenSidecar } from '../../assess/sidecars.ts';
+import { isStartAwaited } from '../../assess/starts.ts';
+import { downTimer, hasTimerLasted, unhealthyTimer } from '../../assess/timers.ts';
+import { formatChangedFields, trialOf } from '../../assess/trial.ts';
+import { downgradeTo, nextVersionOf } from '../../assess/upgrade-path.ts';
+import { wantedSize } from '../../assess/wanted.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { stepsToUpdate, type EndPod, dryRunNextPod } from '../../steps/member.ts';
+import { deletePod } from '../../steps/pod.ts';
+import type { Step } from '../../steps/step.ts';
+import { transferLeadershipBefore } from '../membership/leader-transfer.ts';
+import { isReplacedForSpec, leavingMembers, departureOf } from '../membership/leaving.ts';
+import {
+  waitForBudget,
+  endPodWithinBudget,
+  nextToUpdate,
+  waitForMaintenanceWindow,
+  waitForUncordon,
+  diagnoseWrongImage,
+  describeVersionMismatch,
+} from '../membership/restart.ts';
+import { isWithdrawnToStop, withdrawBeforeStop } from '../membership/withdrawal.ts';
+import { replaceFaultyMemberAdvice } from '../outages/disk-faults.ts';
+import { podStartAdvice } from '../outages/pod-start.ts';
+import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
+import { imageGate, formatImageTrial } from '../versions/images.ts';
+import { renewSnapshotBeforeWindow, snapshotGate, versionAllowedNow, versionGate } from '../versions/version-gate.ts';
+import { finishResize, startSafeResize, startDisruptiveResize } from './resize.ts';
+
+export const rolloutRule: Rule = {
+  name: 'rollout',
+  does: 'Brings members to the spec and version, one at a time, the leader last.',
+  avoids: 'A wrong change, or one restart too many, costs quorum.',
+  decide(o) {
+    const voters = o.members.filter(isVoter);
+    const behind = voters.filter((m) => isOutdated(o, m));
+    if (behind.length === 0) return waitForLastRestart(o, voters);
+    // The rules `departures` and `scale` report a replacement.
+    if (behind.some((m) => isReplacedForSpec(o, m))) return undefined;
+    const inPlace =
+      finishResize(o, behind) ?? waitForNodePort(o) ?? waitIfRolloutPaused(o, behind) ?? startSafeResize(o, behind);
+    return inPlace ?? waitForMembershipChanges(o, behind) ?? waitForVoters(o, behind) ?? advanceRollout(o, behind);
+  },
+};
+
+/** Runs the remaining safety checks of a rolling update in order, and updates the next member if none makes it wait. */
+const advanceRollout = (o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined =>
+  stallOnFailedTrial(o, behind) ??
+  renewSnapshotBeforeWindow(o) ??
+  waitIfWindowClosed(o, behind) ??
+  versionGate(o) ??
+  imageGate(o) ??
+  snapshotGate(o) ??
+  updateNextMember(o, behind);
+
+/**
+ * Stalls a rollout whose canary member did not start with the new spec, and was replaced. All members run, but the next
+ * one would fail too.
+ */
+function stallOnFailedTrial(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
+  const trial = trialOf(o);
+  if (trial === undefined || o.members.some((m) => isVoter(m) && m.name === trial.member)) return undefined;
+  const message = `The new spec did not work: ${trial.member} did not start with it, and was replaced.`;
+  return stalled('RolloutStalled', message, revertSpecAdvice(o, behind));
+}
+
+/** The status texts of a stalled rollout: which members keep the old spec, and which fields to fix or revert. */
+const revertSpecAdvice = (o: Observed, behind: readonly ObservedMember[]) => ({
+  next: `${formatMemberNames(behind)} ${behind.length === 1 ? 'keeps' : 'keep'} running with the old spec.`,
+  action: `Fix or revert ${formatChangedFields(o)}. The rollout then continues.`,
+});
+
+function describeRestartCause(o: Observed, members: readonly ObservedMember[]): string {
+  if (!members.some((m) => isBehindSpec(o, m))) return formatRestartReason(o, members);
+  return `${formatMemberNames(members)} still ${members.length === 1 ? 'runs' : 'run'} the old spec.`;
+}
+
+/** Holds back a rollout while the client Service lacks the node port that members would advertise. */
+function waitForNodePort(o: Observed): RuleVerdict | undefined {
+  if (!lacksAdvertisedNodePort(o)) return undefined;
+  const message = 'No member restarts while the Service lacks the node port that members would advertise.';
+  return wait('ApplyingServices', message, {
+    action: 'Choose a free port in `spec.service.nodePort` and `spec.service.advertiseURLs`.',
+  });
+}
+
+function waitIfRolloutPaused(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
+  if (!o.cluster.spec.rollout.paused) return undefined;
+  return wait(
+    'RolloutPaused',
+    `${describeRestartCause(o, behind)} No member restarts, because the rollout is paused.`,
+    {
+      action: 'To continue, set `spec.rollout.paused` to false.',
+    },
+  );
+}
+
+/** Waits for a maintenance window. Checked before each member, so a rollout can stop between two members. */
+function waitIfWindowClosed(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
+  const waiting = behind.every((m) => isResizable(o, m))
+    ? 'A lower `resources.limits.memory` can kill etcd, so it waits for a maintenance window.'
+    : 'No member restarts outside maintenance windows.';
+  const to = downgradeTo(o);
+  const meanwhile = to === undefined ? '' : ` Until then no member can join, because a downgrade to ${to} is enabled.`;
+  return waitForMaintenanceWindow(o, `${describeRestartCause(o, behind)} ${waiting}`, meanwhile);
+}
+
+/**
+ * Waits for the last restart, which can still fail although all members have the current spec. Stalls if a member runs
+ * a wrong version.
+ */
+function waitForLastRestart(o: Observed, voters: readonly ObservedMember[]): RuleVerdict | undefined {
+  const wrong = voters.filter((m) => describeVersionMismatch(o, m) !== undefined);
+  if (wrong.length > 0) {
+    const { why, action } = diagnoseWrongImage(o, wrong);
+    return stalled('RolloutStalled', `${why} ${formatUnreadyMembers(o, wrong)}.`, { action });
+  }
+  const last = voters.filter((m) => isPodChanging(m) || isRestarting(o, m));
+  if (last.length === 0) return stallOnOverdueStart(o, voters);
+  const message = `All members have the new spec. The rollout waits for ${formatUnreadyMembers(o, last)}.`;
+  return wait('RollingOut', message, withoutUndefined({ action: podStartAdvice(o, last) }));
+}
+
+/** Stalls if the new Pod of a member that stays has waited for Kubernetes for minutes, without progress. */
+function stallOnOverdueStart(o: Observed, voters: readonly ObservedMember[]): RuleVerdict | undefined {
+  const overdue = voters.filter(
+    (m) => isAwaitedAfterRollout(o, m) && awaitsPlatform(m) && isPodStartOverdue(o, m) && !departureOf(o, m),
+  );
+  if (overdue.length === 0) return undefined;
+  const action = replaceFaultyMemberAdvice(o, overdue) ?? podStartAdvice(o, overdue);
+  return stalled('RolloutStalled', `The rollout has stopped at ${formatUnreadyMembers(o, overdue)}.`, {
+    next: 'It continues when the Pod starts.',
+    ...withoutUndefined({ action }),
+  });
+}
+
+/**
+ * Holds back restarts while members join or leave: those that are about to leave need no restart. Other rules report
+ * who joins and who leaves.
+ */
+function waitForMembershipChanges(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
+  const isMoving = o.members.some(isLearner) || newMembers(o).length > 0 || leavingMembers(o).size > 0;
+  if (!isMoving && voterCount(o) === wantedSize(o)) return undefined;
+  return wait('WaitingToRestart', describeRestartCause(o, behind), {
+    next: 'Members restart when new members have joined and old members have left.',
+  });
+}
+
+/**
+ * Holds back the next restart until all voters are well. Only one member can be down at a time, and that must be the
+ * member that restarts.
+ */
+function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
+  const unready = o.members.filter((m) => isVoter(m) && !isReadyForNextRestart(o, m));
+  if (unready.length === 0) return undefined;
+  const stuck = unready.filter(
+    (m) =>
+      !isOutdated(o, m) &&
+      ((specFailsToStart(o, m) && !awaitsPlatform(m)) || describeVersionMismatch(o, m) !== undefined),
+  );
+  if (stuck.length > 0)
+    return stalled('RolloutStalled', `The rollout has stopped at ${formatUnreadyMembers(o, stuck)}.`, {
+      ...revertSpecAdvice(o, behind),
+      ...withoutUndefined({ action: replaceFaultyMemberAdvice(o, stuck) }),
+    });
+  // The EtcdOperation reports how many members have restarted for it.
+  const all = voterCount(o);
+  const progress = behind.some((m) => isBehindSpec(o, m))
+    ? `The new spec has reached ${String(all - behind.length)} of ${String(all)} members. `
+    : '';
+  const message = `${progress}The next restart waits for ${formatUnreadyMembers(o, unready)}.`;
+  const isUnderWay = unready.every((m) => isHealthy(m) || isRestarting(o, m));
+  const details = withoutUndefined({ next: formatImageTrial(o, behind), action: podStartAdvice(o, unready) });
+  return (
+    stallOnOverdueStart(o, unready) ??
+    restartUnhealthyFirst(o, unready) ??
+    wait(isUnderWay ? 'RollingOut' : 'WaitingForVoters', message, details)
+  );
+}
+
+/** An outdated member whose sidecars are not proven holds nobody back: it is the next to restart. */
+const isReadyForNextRestart = (o: Observed, m: ObservedMember): boolean =>
+  isServingAndCaughtUp(o, m) &&
+  (areContainersReady(m) || canSkipReadyWait(o, m)) &&
+  (areSidecarsProven(o, m) || isOutdated(o, m));
+
+/** The names of the members, with the cause if there is only one. For several, `status.members` has the causes. */
+function formatUnreadyMembers(o: Observed, members: readonly ObservedMember[]): string {
+  const [first] = members;
+  return first === undefined || members.length > 1
+    ? formatMemberNames(members)
+    : `${first.name}: ${describeUnreadiness(o, first)}`;
+}
+
+function describeUnreadiness(o: Observed, m: ObservedMember): string {
+  const wrongVersion = describeVersionMismatch(o, m);
+  if (wrongVersion !== undefined || !isHealthy(m)) return wrongVersion ?? detailedMemberProblem(o, m);
+  if (isPodChanging(m)) return 'it is about to restart';
+  return isStartAwaited(o, m)
+    ? 'its data is not compared yet'
+    : (describeUnprovenSidecar(o, m) ?? 'it is not ready yet');
+}
+
+/** Whether the Pod has a new image, and the kubelet has not ended the old container yet. */
+const isPodChanging = (m: ObservedMember): boolean => m.pod?.changing === true;
+
+/**
+ * Whether the Pod's containers are ready. With the readiness gate, which `isServingAndCaughtUp` checks, the kubelet
+ * reports Ready a second later.
+ */
+const areContainersReady = (m: ObservedMember): boolean => m.pod?.containersReady === true;
+
+/**
+ * Whether the member is healthy, in quorum, compared, caught up and on the right version, as etcd reports it. The
+ * kubelet can still say that the Pod is not ready.
+ */
+const isServingAndCaughtUp = (o: Observed, m: ObservedMember): boolean =>
+  isHealthy(m) &&
+  m.pod?.deleting === false &&
+  (m.pod.inQuorum || isWithdrawnToStop(o, m)) &&
+  !isPodChanging(m) &&
+  !isStartAwaited(o, m) &&
+  describeVersionMismatch(o, m) === undefined &&
+  (lagOf(o, m) ?? Infinity) <= caughtUpLagEntries;
+
+/**
+ * Whether the rollout may go on before this updated member's Pod is Ready. A kubelet reports Ready a second or two
+ * after etcd answers. The operator does not wait for that if clients still reach another member. But the first member
+ * with the new spec must prove that the kubelet will report it as Ready.
+ */
+function canSkipReadyWait(o: Observed, m: ObservedMember): boolean {
+  const others = o.members.filter((other) => isVoter(other) && other !== m);
+  return (
+    !isOutdated(o, m) &&
+    others.length > 1 &&
+    others.every(areContainersReady) &&
+    (answersProbes(m) || others.some((other) => !isOutdated(o, other) && other.pod?.staleProbes !== true))
+  );
+}
+
+/**
+ * Whether the member would pass the kubelet's probes: the operator has just read metrics from the probed port, and the
+ * probes fit its etcd version.
+ */
+const answersProbes = (m: ObservedMember): boolean =>
+  reachableAnswerOf(m)?.activePeers !== undefined && m.pod?.needsProbes !== true;
+
+/** Updates the only unhealthy member first: it loses nothing by a restart, and the new spec perhaps repairs it. */
+function restartUnhealthyFirst(o: Observed, unready: readonly ObservedMember[]): RuleVerdict | undefined {
+  const [m] = unready.filter(
+    (each) => isOutdated(o, each) && (isReachableButUnhealthy(o, each) || isDownAndNeedsNewPod(o, each)),
+  );
+  const failing = unready.filter((each) => !(isHealthy(each) && isStartAwaited(o, each)));
+  if (m === undefined || failing.length > 1 || trialOf(o) !== undefined) return undefined;
+  const why = m.answer.reachable ? 'it does not serve clients' : 'it is down';
+  const message = `The operator restarts ${m.name} first ${describeRestartPurpose(o, m)}, because ${why}.`;
+  return actIfAny('RestartingMember', message, memberUpdateSteps(o, m, deletePod)) ?? snapshotGate(o);
+}
+
+/** Whether the member answers, and has been unhealthy for 30 s. */
+const isReachableButUnhealthy = (o: Observed, m: ObservedMember): boolean =>
+  m.answer.reachable && hasTimerLasted(o, unhealthyTimer(m), unhealthyBeforeRestartMs);
+
+/**
+ * Whether the member has been down for 30 s on a live node, and needs a new Pod. That is created at once, and its age
+ * then shows that the member was down before.
+ */
+function isDownAndNeedsNewPod(o: Observed, m: ObservedMember): boolean {
+  const version = versionAllowedNow(o, m);
+  const hasEnded = m.pod !== undefined && m.pod.container.state !== 'running' && !isOnDeadNode(o, m);
+  return (
+    (hasEnded || isDownInCrashLoop(o, m)) &&
+    version !== undefined &&
+    needsNewPod(o, m, version) &&
+    isDown(o, m) &&
+    hasTimerLasted(o, downTimer(m), unhealthyBeforeRestartMs)
+  );
+}
+
+/**
+ * The steps that update the member. None while it has to wait for its next version, and none if a new Pod would lose
+ * data in memory: another member replaces this one.
+ */
+function memberUpdateSteps(o: Observed, m: ObservedMember, end: EndPod): readonly Step[] {
+  const version = versionAllowedNow(o, m);
+  if (version === undefined || nextVersionOf(o, m) !== version) return [];
+  return isInMemory(o, m) && needsNewPod(o, m, version) ? [] : stepsToUpdate(o, m, version, end);
+}
+
+/** How long a member must be unhealthy before the rollout restarts it out of order. */
+const unhealthyBeforeRestartMs = 30_000;
+
+/** Chooses the next member, and updates it if the others keep a connected quorum. */
+function updateNextMember(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
+  const m = nextToUpdate(o);
+  if (m === undefined) return undefined;
+  const count = { voters: voterCount(o), healthy: healthyVoters(o).length };
+  // During a downgrade no replacement can join, so the only voter restarts.
+  if (count.voters > 1 && failuresTolerated(count.voters, count.healthy) < 1)
+    return wait(
+      'WaitingForVoters',
+      `${describeRestartCause(o, behind)} No member can restart, because quorum needs every healthy member.`,
+    );
+  const disconnected = disconnectedWithout(o, m);
+  if (disconnected.length > 0)
+    return wait(
+      'WaitingForConnections',
+      `The restart of ${m.name} waits until ${formatMemberNames(disconnected)} ${disconnected.length === 1 ? 'is' : 'are'} connected to the other members.`,
+    );
+  return resizeOrRestart(o, m, behind);
+}
+
+/** Resizes the member in place or restarts it, once node, PodDisruptionBudget and leadership allow it. */
+const resizeOrRestart = (o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined =>
+  isResizable(o, m)
+    ? (waitForBudget(o, m) ?? startDisruptiveResize(o, m, behind))
+    : (waitForUncordon(o, m) ??
+      waitForBudget(o, m) ??
+      transferLeadershipBefore(o, m, 'is restarted') ??
+      restartNow(o, m, behind));
+
+/**
+ * The end of the status sentence on why a member restarts: for a new spec or etcd version, on request, or to
+ * defragment.
+ */
+const describeRestartPurpose = (o: Observed, m: ObservedMember): string => {
+  if (!isBehindSpec(o, m))
+    return isRestartRequested(o, m) ? `as ${formatRestartRequester(o)}` : 'to defragment its database';
+  const version = nextVersionOf(o, m);
+  return version === m.latch.version ? 'with the new spec' : `with etcd ${version ?? ''}`;
+};
+
+/** The act that restarts the next member of a rollout, after all gates have passed. */
+function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined {
+  const nth = `${String(voterCount(o) - behind.length + 1)} of ${String(voterCount(o))}`;
+  const why = resizeImpossibleReason(o, [m]);
+  const message = `The operator restarts ${m.name} (${nth})${why === undefined ? ` ${describeRestartPurpose(o, m)}` : `, because ${why}`}.`;
+  const steps = memberUpdateSteps(o, m, endPodWithinBudget(o));
+  if (steps.length === 0) return undefined;
+  const dryRun = dryRunNextPod(o, m, nextVersionOf(o, m));
+  const eviction = steps.flatMap((step) =>
+    step.kind === 'EvictPod' ? { ...step, kind: 'DryRunEviction' as const } : [],
+  );
+  return (
+    withdrawBeforeStop(o, [m], 'restart', [...dryRun, ...eviction]) ??
+    actIfAny('RestartingMember', message, [...dryRun, ...steps], withoutUndefined({ next: formatImageTrial(o, [m]) }))
+  );
+}

@@ -1,0 +1,65 @@
+// Formats kubectl and etcdctl commands for status messages. Pure.
+import { apiVersion, etcdClusters, etcdOperations, group } from '../../../../crd/kinds.ts';
+import type { EtcdOperationSpec } from '../../../../crd/schema/etcdoperation.ts';
+import { shellQuote } from '../../../../values/shell-word.ts';
+import { isAuthOn } from '../../assess/auth/auth.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { clientServiceName } from '../../desired/names.ts';
+import type { Observed } from '../../observed/observed.ts';
+
+/** Formats a kubectl command for the namespace of the cluster, ready to be copied. */
+export const kubectl = (o: Observed, command: string): string =>
+  `\`kubectl -n ${clusterName(o).namespace} ${command}\``;
+
+/**
+ * The EtcdCluster as a kubectl argument. Includes the API group, because other operators also have a kind EtcdCluster.
+ */
+export const clusterResourceRef = (o: Observed): string => `${etcdClusters.plural}.${group}/${clusterName(o).name}`;
+
+export const patchSpecCommand = (o: Observed, spec: object): string =>
+  kubectl(o, `patch ${clusterResourceRef(o)} --type=merge -p ${shellQuote(JSON.stringify({ spec }))}`);
+
+/** Joins formatted commands to one, which stops at the first failure. */
+export const inSequence = (...commands: readonly (string | undefined)[]): string =>
+  `\`${commands.flatMap((command) => command?.slice(1, -1) ?? []).join(' && ')}\``;
+
+/** Formats a command of the kubectl plugin for this cluster, ready to be copied. */
+export function etcdc(o: Observed, command: string, ...args: readonly string[]): string {
+  const { namespace, name } = clusterName(o);
+  return `\`kubectl etcdc ${[command, name, ...args].join(' ')} -n ${namespace}\``;
+}
+
+/** The plugin command that lists what the cluster's store has. */
+export const listBackupsCommand = (o: Observed): string => etcdc(o, 'backups');
+
+/** The plugin command that shows what fills the database, and what is written most. */
+export const usageCommand = (o: Observed): string => etcdc(o, 'usage');
+
+/**
+ * Formats an etcdctl command that runs in the Pod of any member that serves clients. The user replaces PASSWORD: images
+ * of etcd cannot prompt for one, because they have no `stty`.
+ */
+export function etcdctl(o: Observed, command: string): string {
+  const user = isAuthOn(o) ? '--user root:PASSWORD ' : '';
+  return kubectl(o, `exec svc/${clientServiceName(clusterName(o).name)} -- etcdctl ${user}${command}`);
+}
+
+export const operationResourceRef = (name: string): string => `${etcdOperations.plural}.${group}/${name}`;
+
+/**
+ * Formats a shell command that creates an EtcdOperation for this cluster. It first deletes the one named `replaced`.
+ */
+export function createOperationCommand(o: Observed, spec: Partial<EtcdOperationSpec>, replaced?: string): string {
+  const { name, namespace } = clusterName(o);
+  const operation = {
+    apiVersion,
+    kind: etcdOperations.kind,
+    metadata: { generateName: `${name}-` },
+    spec: { clusterName: name, ...spec },
+  };
+  const json = JSON.stringify(operation);
+  // The `echo` of zsh and dash interprets backslashes.
+  const print = json.includes('\\') ? 'printf %s' : 'echo';
+  const first = replaced === undefined ? '' : `kubectl -n ${namespace} delete ${operationResourceRef(replaced)} && `;
+  return `\`${first}${print} ${shellQuote(json)} | kubectl -n ${namespace} create -f -\``;
+}

@@ -1,0 +1,144 @@
+// The type of a rule, and the verdicts that it can return. A rule reads one observation and nothing else. plan.ts says
+// when it is evaluated.
+import type { Reason } from '../../../../crd/reasons.ts';
+import type { Progress } from '../../../../crd/schema/progress.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { Step } from '../../steps/step.ts';
+
+/** One concern of the reconciliation of a cluster: a pure function from an observation to a verdict. */
+export interface Rule {
+  /** Its file is `NAME.rule.ts`. */
+  readonly name: string;
+  /** For docs/rules.md: what the rule does, and which danger it avoids. */
+  readonly does: string;
+  readonly avoids: string;
+  /** Undefined: nothing to do and nothing to wait for. */
+  readonly decide: (o: Observed) => RuleVerdict | undefined;
+}
+
+/** What a rule decides: execute steps, or wait. */
+export type RuleVerdict = Act | Held;
+
+/** The reason and the texts of a verdict, for people. Each text has 200 characters at most. */
+interface VerdictMessages {
+  readonly reason: Reason;
+  /** The impact and its cause. */
+  readonly message: string;
+  /** What happens next, and when. */
+  readonly next?: string;
+  /** What the user must do, with the complete command. */
+  readonly action?: string;
+  /** How far the work is. Keep such figures out of `message`: each change of it is a write of the status. */
+  readonly progress?: Progress | undefined;
+}
+
+/** A verdict that executes steps. */
+export interface Act extends VerdictMessages {
+  readonly kind: 'act';
+  /** At most one of them changes the membership. */
+  readonly steps: Steps;
+  /** While the act is refused, no other rule is asked. */
+  readonly lacks?: 'everything';
+  /** Nothing depends on the act: while anything is refused, every rule behind it goes first. */
+  readonly yields?: true;
+}
+
+/** A verdict that executes nothing. `wait` ends by itself; for `stalled` a person must act. */
+export interface Held extends VerdictMessages {
+  readonly kind: 'wait' | 'stalled';
+  /** The needs that are unmet meanwhile. Later rules that have one of them are skipped. */
+  readonly lacks: UnmetNeeds;
+  /** When the wait ends, or the operator acts; milliseconds since the epoch. */
+  readonly until?: number;
+  /** The spec asks for this state. */
+  readonly settles?: true;
+}
+
+/** A non-empty list of steps. */
+export type Steps = readonly [Step, ...Step[]] | readonly [...Step[], Step];
+
+type HeldOptions = Partial<Omit<Held, 'kind' | 'reason' | 'message'>>;
+
+/** Creates a verdict that waits for something that ends by itself. */
+export const wait = (reason: Reason, message: string, details: HeldOptions = {}): Held => ({
+  kind: 'wait',
+  reason,
+  message,
+  lacks: [],
+  ...details,
+});
+
+/** Creates a verdict that waits for a person. */
+export const stalled = (reason: Reason, message: string, details: HeldOptions = {}): Held => ({
+  ...wait(reason, message, details),
+  kind: 'stalled',
+});
+
+export const waitUntil = (until: number, held: Held): Held => ({ ...held, until });
+
+export const act = (
+  reason: Reason,
+  message: string,
+  steps: Steps,
+  details: Pick<VerdictMessages, 'next' | 'action' | 'progress'> = {},
+): Act => ({
+  kind: 'act',
+  reason,
+  message,
+  steps,
+  ...details,
+});
+
+/** Creates a rule's verdict that executes these steps. Undefined if there are no steps. */
+export function actIfAny(
+  reason: Reason,
+  message: string,
+  steps: readonly Step[],
+  details: Pick<VerdictMessages, 'next' | 'action'> = {},
+): Act | undefined {
+  const [first, ...rest] = steps;
+  return first === undefined ? undefined : act(reason, message, [first, ...rest], details);
+}
+
+/**
+ * Marks a rule's steps as low priority, because nothing depends on them: while any request is refused, all later rules
+ * go first.
+ */
+export const withLowPriority = (act: Act | undefined): Act | undefined =>
+  act === undefined ? act : { ...act, yields: true };
+
+// Needs are the preconditions of rules. A verdict names the unmet ones, and the rules that have them are skipped for
+// this observation.
+
+/** The preconditions that rules can require, each with the description of the state in which it is met. */
+export const needs = {
+  names: 'no other object has a name that the cluster needs',
+  'valid spec': 'the spec is valid',
+  certificates: 'the certificates of members with TLS exist',
+  'own leader': 'the cluster is not a standby that a feeder leads',
+  'no switch': 'no switch has begun that is neither complete nor rolled back',
+  'standby members': 'the standby can go on with its members',
+  'running members': 'the cluster is not hibernated, and all first members are ready to start',
+  'started members': 'all first members have started',
+  'own data': 'no member belongs to another etcd cluster',
+  quorum: 'a quorum of the members answers',
+  user: 'etcd asks for no user, or knows the operator by its certificate',
+  'same data': 'no member has other data than another one',
+  'right data': 'more than half of all voters have the same data',
+  'compared starts': 'no member that has started waits for the comparison of its data',
+  'known alarms': 'etcd has raised no alarm that this operator does not know',
+  storage: 'volumes have their size',
+  'one membership list': 'all members answer the same membership list',
+  'no defragmentation': 'no member defragments its database',
+  'own members': 'the operator created all members',
+  'learner slot': 'no other tool has added a learner',
+  'own downgrade': 'no other tool has enabled a downgrade',
+} as const;
+
+export type Need = keyof typeof needs;
+
+/**
+ * The preconditions of rules that a verdict reports as unmet. `everything`: all later rules are skipped, whatever they
+ * need.
+ */
+export type UnmetNeeds = readonly Need[] | 'everything';

@@ -1,0 +1,47 @@
+// What the status says about members that run, but do not answer the operator. Pure.
+import { awaitsLeader, formatMemberNames, isSlow, reachableAnswerOf } from '../../assess/members.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { kubectl } from './commands.ts';
+import { wait, type Held } from './rule.ts';
+
+/**
+ * Reports a wait with the reason MembersSlow if at least `needed` voters accept connections but answer too slowly. Not
+ * if a voter lacks a leader, or names one that is gone: reads time out during an election too.
+ */
+export function waitForSlowMembers(o: Observed, voters: readonly ObservedMember[], needed: number): Held | undefined {
+  const slow = voters.filter(isSlow);
+  const leaders = voters.flatMap((m) => reachableAnswerOf(m)?.leader ?? []);
+  const isLeaderGone = leaders.some((id) => !slow.some(({ latch }) => latch.memberID === id));
+  if (slow.length < needed || isLeaderGone || voters.some(awaitsLeader)) return undefined;
+  const leader = slow.length > 1 ? slow.find(({ latch }) => leaders.includes(latch.memberID ?? '')) : undefined;
+  const message =
+    leader === undefined
+      ? `Requests wait or time out: etcd is too slow on ${formatMemberNames(slow)}. The client port accepts connections.`
+      : `Requests wait or time out on ${formatMemberNames(slow)}. All go through the leader, ${leader.name}.`;
+  return wait('MembersSlow', message, {
+    next: 'A large request or a hash of the data ends by itself.',
+    action: slowMemberAdvice(o, leader === undefined ? slow : [leader]),
+    lacks: ['quorum'],
+  });
+}
+
+export const slowMemberAdvice = (o: Observed, [first]: readonly ObservedMember[]): string =>
+  `If this lasts, check CPU, memory and disk, and read the log: ${kubectl(o, `logs ${first?.name ?? ''}`)}.`;
+
+/** Whether one of the members is in the client Service, as each ready Pod is, and none is slow. */
+const seemToServe = (members: readonly ObservedMember[]): boolean =>
+  members.some(({ pod }) => pod?.ready === true) && !members.some(isSlow);
+
+/** The sentence on clients while the operator has no access to these members. */
+export const describeClientImpact = (members: readonly ObservedMember[]): string =>
+  seemToServe(members) ? 'Clients are probably not affected.' : 'Clients are probably affected too.';
+
+/**
+ * The sentence on clients while these members do not answer. The Pods of a failed node stay ready for about a minute,
+ * but several nodes rarely fail at once.
+ */
+export const describeImpactOfSilence = (members: readonly ObservedMember[]): string =>
+  seemToServe(members) && new Set(members.map(({ pod }) => pod?.node)).size === 1
+    ? 'If the node has just failed, clients are affected too.'
+    : describeClientImpact(members);

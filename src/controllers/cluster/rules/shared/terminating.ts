@@ -1,0 +1,44 @@
+// Waits for objects that are being deleted. Pure.
+import { formatShortList } from '../../../../values/sentence.ts';
+import { outOfServiceCommand, unresponsiveNodesOf, type PodHolder } from '../../assess/dead-nodes.ts';
+import { clusterName } from '../../assess/identity.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { kubectl } from './commands.ts';
+import { wait, type Held, type UnmetNeeds } from './rule.ts';
+
+// Deleted Pods that stay, because their node does not answer. The operator never force-deletes them: two processes
+// could then run as one member.
+
+/**
+ * The status texts on terminating Pods on unresponsive nodes: why they stay, and how the user frees them.
+ * Empty where the nodes work, or are deleted: Kubernetes removes the Pods.
+ */
+export function explainStuckPods(o: Observed, members: readonly PodHolder[]): { next?: string; action?: string } {
+  const nodes = unresponsiveNodesOf(o, members);
+  if (nodes.length === 0) return {};
+  const names = formatShortList(nodes);
+  const isKnown = nodes.some((node) => o.nodes[node] !== undefined);
+  return {
+    next: isKnown
+      ? `Pods stay until node ${names} answers again: their processes could still run.`
+      : `If this stays, node ${names} is probably down.`,
+    action: `Only if the machine is switched off for good, run ${outOfServiceCommand(nodes)}.`,
+  };
+}
+
+// The wait for an earlier cluster with the same name that is still being deleted.
+
+/**
+ * Waits until the objects of an earlier cluster with this name are deleted. `objects`: as kubectl takes them, for
+ * example `pod/shop-abcde`.
+ */
+export const waitForOldCluster = (o: Observed, objects: readonly string[], unmet: UnmetNeeds): Held =>
+  wait(
+    'WaitingForOldCluster',
+    `The old cluster "${clusterName(o).name}" is still being deleted. These objects are left: ${formatShortList(objects)}.`,
+    {
+      next: 'The new cluster continues when these objects are deleted.',
+      action: `If this takes minutes, run ${kubectl(o, `delete ${objects.join(' ')}`)}.`,
+      lacks: unmet,
+    },
+  );

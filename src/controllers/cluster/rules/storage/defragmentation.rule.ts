@@ -1,0 +1,85 @@
+// Gives unused space of databases back to the disk before they are full. Mostly a restart does that: see
+// assess/restart.ts. Here are the members for which a restart is worse, and the EtcdOperations of type Defragment.
+import { isCreatedAfter, parseTimeMs } from '../../../../values/time.ts';
+import { isAlarmRaised } from '../../assess/alarms.ts';
+import { healthyVoters, isVoter, leaderOf, voterCount } from '../../assess/members.ts';
+import { defragmentsByRestart, isDefragmentationDue } from '../../assess/restart.ts';
+import { formatSpaceAdvice, isNearlyFull, neededSpace } from '../../assess/space.ts';
+import { tasksOfEarlierSeconds } from '../../assess/wanted.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { OpenOperationTask } from '../../observed/operation.ts';
+import { waitForMaintenanceWindow } from '../membership/restart.ts';
+import { usageCommand } from '../shared/commands.ts';
+import { wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
+import { compactableRevision, planDefragmentation } from './defragmentation.ts';
+
+export const defragmentationRule: Rule = {
+  name: 'defragmentation',
+  does: 'Defragments databases when it pays or an EtcdOperation asks, and says which size the data needs.',
+  avoids: 'A database reaches its quota, though it has unused space.',
+  decide: (o) => defragmentOnRequest(o) ?? defragmentWhenDue(o) ?? reportAlmostFull(o),
+};
+
+function defragmentOnRequest(o: Observed): RuleVerdict | undefined {
+  for (const task of tasksOfEarlierSeconds(o, 'Defragment')) {
+    const next = firstPreferringFollowers(o, membersLeftToDefragment(o, task));
+    if (next !== undefined) return defragmentForOperation(o, next, task);
+  }
+  return undefined;
+}
+
+/**
+ * The voters that the operation covers, and that were not defragmented since its creation. Without a name in it, it
+ * covers all.
+ */
+const membersLeftToDefragment = (
+  o: Observed,
+  { createdAt, spec: { member } }: OpenOperationTask,
+): readonly ObservedMember[] =>
+  o.members.filter(
+    (m) =>
+      isVoter(m) &&
+      [undefined, m.name].includes(member) &&
+      !isCreatedAfter(parseTimeMs(m.latch.defragmented ?? ''), createdAt),
+  );
+
+const firstPreferringFollowers = (o: Observed, members: readonly ObservedMember[]): ObservedMember | undefined =>
+  members.find((m) => m !== leaderOf(o)) ?? members[0];
+
+/**
+ * Defragments a member for an EtcdOperation of type Defragment, in a maintenance window unless the operation ignores
+ * that.
+ */
+function defragmentForOperation(
+  o: Observed,
+  m: ObservedMember,
+  { operation, spec }: OpenOperationTask,
+): RuleVerdict | undefined {
+  const why = `EtcdOperation ${operation} asks for a defragmentation.`;
+  const closed = spec.ignoreWindow ? undefined : waitForMaintenanceWindow(o, why);
+  const compactTo = spec.compact === true ? compactableRevision(o) : undefined;
+  return closed ?? planDefragmentation(o, m, { reason: 'Defragmenting', why, compactTo });
+}
+
+/**
+ * Defragments a member with much unused space, unless a restart will. An only member blocks all clients meanwhile, so
+ * there only a nearly full database is a reason.
+ */
+function defragmentWhenDue(o: Observed): RuleVerdict | undefined {
+  if (healthyVoters(o).length < voterCount(o)) return undefined;
+  const members = o.members.filter(
+    (m) => isDefragmentationDue(o, m) && !defragmentsByRestart(o, m) && (voterCount(o) > 1 || isNearlyFull(m)),
+  );
+  const next = firstPreferringFollowers(o, members);
+  const why = 'A database has much unused space.';
+  return next && planDefragmentation(o, next, { reason: 'Defragmenting', why });
+}
+
+function reportAlmostFull(o: Observed): RuleVerdict | undefined {
+  const needed = isAlarmRaised(o, 'NOSPACE') ? undefined : neededSpace(o);
+  if (needed === undefined) return undefined;
+  return wait('AlmostFull', 'The data fills most of the database quota. When it is full, etcd accepts no writes.', {
+    action: `${formatSpaceAdvice(o, needed)} To see what fills the database: ${usageCommand(o)}.`,
+  });
+}

@@ -1,0 +1,22 @@
+// Members with TLS need certificates before their Pods are created. Another controller issues them.
+import { currentTLS, hasCertificates, haveAllCertificates } from '../../assess/tls.ts';
+import { isHibernated } from '../../assess/wanted.ts';
+import { wait, type Rule } from '../shared/rule.ts';
+import { reportCertificateProblem, stallOnExpiredPeerCertificate } from './tls.ts';
+
+export const certificatesRule: Rule = {
+  name: 'certificates',
+  does: 'Waits until the certificates for members with TLS exist. Holds back restarts after the peer certificate has expired.',
+  avoids: 'A new Pod trusts no CA, so no other member can connect to it.',
+  decide(o) {
+    if (isHibernated(o)) return undefined;
+    if (haveAllCertificates(o)) return stallOnExpiredPeerCertificate(o);
+    // Members without TLS are repaired meanwhile.
+    const isBlocking = o.members.length === 0 || o.members.some((m) => !hasCertificates(o, currentTLS(m)));
+    const lacks = isBlocking ? (['certificates'] as const) : [];
+    return (
+      reportCertificateProblem(o, lacks) ??
+      wait('WaitingForCertificates', 'The certificates of the cluster do not exist yet.', { lacks })
+    );
+  },
+};

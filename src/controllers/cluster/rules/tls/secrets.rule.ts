@@ -1,0 +1,16 @@
+// Reports TLS Secrets that are missing, wrong, or belong to others, while the members still have good certificates.
+// Everything else is more urgent.
+import { haveAllCertificates } from '../../assess/tls.ts';
+import { isHibernated } from '../../assess/wanted.ts';
+import type { Rule } from '../shared/rule.ts';
+import { reportCertificateProblem, waitForPeerCertificates } from './tls.ts';
+
+export const secretsRule: Rule = {
+  name: 'secrets',
+  does: 'Reports Secrets for TLS that members cannot use.',
+  avoids: 'Certificates expire, or an edit has no effect, and the status does not say so.',
+  decide: (o) =>
+    isHibernated(o) || !haveAllCertificates(o)
+      ? undefined
+      : (reportCertificateProblem(o) ?? waitForPeerCertificates(o)),
+};

@@ -1,0 +1,150 @@
+// What the operator says about users and authentication.
+import { expect, test } from '@jest/globals';
+import { rootEntries } from '../../../../../../src/controllers/cluster/assess/auth/auth.ts';
+import { authenticationRule } from '../../../../../../src/controllers/cluster/rules/auth/authentication.rule.ts';
+import type { AuthEntry } from '../../../../../../src/etcd/auth.ts';
+import {
+  latched,
+  member,
+  members,
+  now,
+  observed,
+  pod,
+  voter,
+  withSpec,
+  withStatus,
+  type Modifier,
+} from '../../../../../support/builders/observed.ts';
+import { tlsSpec } from '../../../../../support/loop/certificates.ts';
+import { testRuleTable } from '../../../../../support/rule-table.ts';
+import { authSpec, entriesOfApp } from '../../../../../support/loop/users.ts';
+
+const secure = pod({ tls: { peer: 'Off', client: 'Require', trust: '' } });
+const inEtcd =
+  (
+    entries: readonly AuthEntry[],
+    passwords: Readonly<Record<string, string>> = { 'login/password': 'uid/1' },
+  ): Modifier =>
+  (o) => ({ ...o, auth: { at: now, entries, passwords } });
+const noted =
+  (made: readonly AuthEntry[], passwords: Readonly<Record<string, string>> = { app: 'uid/1' }): Modifier =>
+  (o) => {
+    const owners = o.members.flatMap(({ claim }) => claim?.uid ?? []);
+    return { ...o, authNotes: { uid: 'notes', owners, clusterID: 'c1', made, passwords, trimmed: [] } };
+  };
+
+/** The data of a snapshot has replaced that of the etcd cluster c0. */
+const restored =
+  (made: readonly AuthEntry[], former: readonly AuthEntry[], passwords = {}): Modifier =>
+  (o) => {
+    const recoveries = [{ clusterID: 'c0', newClusterID: 'c1', time: '2026-01-01T00:00:00Z' }];
+    const authNotes = { uid: 'notes', owners: [], clusterID: 'c0', made, former, passwords };
+    return { ...withStatus({ recoveries })(o), authNotes };
+  };
+
+const all = [...rootEntries, ...entriesOfApp];
+const wanted = withSpec({ auth: authSpec() });
+const https = members(...['a', 'b', 'c'].map((short) => member(short, voter(), secure)));
+
+const later = { kind: 'wait', reason: 'WaitingForAuthentication', holds: [] } as const;
+
+test('a password that 0.1.0 has set without its line break is set so again after a restore', () => {
+  const withLineBreak: Modifier = (o) => ({
+    ...o,
+    auth: {
+      at: now,
+      entries: all,
+      passwords: { 'login/password': 'uid/1' },
+      flaws: { 'login/password': ['LineBreak'] },
+    },
+  });
+  const verdict = authenticationRule.decide(
+    observed(wanted, https, withLineBreak, restored(all, [], { app: 'uid/1' })),
+  );
+  expect(verdict).toMatchObject({ steps: [{ kind: 'SetPassword', isTrimmed: true }, { kind: 'NoteAuth' }] });
+});
+
+testRuleTable(authenticationRule, {
+  'a cluster without users': { given: observed() },
+  'users that others made': { given: observed(inEtcd([...all, { kind: 'Enabled' }])) },
+  'etcd does not answer': {
+    given: observed(wanted),
+    expected: later,
+    printed: true,
+  },
+  'new users are noted first': {
+    given: observed(wanted, https, inEtcd([])),
+    expected: { kind: 'act', reason: 'ChangingUsers', steps: ['NoteAuth authentication'] },
+  },
+  'then they are created, and their passwords are noted last': {
+    given: observed(wanted, https, inEtcd(rootEntries), noted(all, {})),
+    expected: {
+      kind: 'act',
+      reason: 'ChangingUsers',
+      steps: [
+        ...entriesOfApp.map(() => 'ChangeAuth authentication'),
+        'SetPassword authentication',
+        'NoteAuth authentication',
+      ],
+    },
+  },
+  'users that the operator had removed are back with a snapshot': {
+    given: observed(
+      withSpec({ auth: authSpec({ users: [], roles: [] }) }),
+      https,
+      inEtcd(all),
+      restored(rootEntries, entriesOfApp),
+    ),
+    expected: {
+      kind: 'act',
+      reason: 'ChangingUsers',
+      steps: [...entriesOfApp.map(() => 'ChangeAuth authentication'), 'NoteAuth authentication'],
+    },
+  },
+  'an upgrade comes first': {
+    given: observed(
+      wanted,
+      members(member('a', voter()), member('b', voter(), latched({ version: '3.4.31' })), member('c', voter())),
+      inEtcd(all),
+      noted(all, { app: 'uid/0' }),
+    ),
+    expected: later,
+    printed: true,
+  },
+  'passwords wait until a member accepts https': {
+    given: observed(withSpec({ auth: authSpec(), tls: tlsSpec('Allow', 'Disabled') }), inEtcd([])),
+    expected: later,
+    printed: true,
+  },
+  'the spec has users, and no client TLS': {
+    given: observed(withSpec({ auth: authSpec({ enabled: false }) }), inEtcd(all), noted(all, { app: 'uid/0' })),
+    expected: { kind: 'stalled', reason: 'PasswordsNeedTLS', holds: [] },
+  },
+  'a Secret does not exist': {
+    given: observed(wanted, inEtcd(all, {}), noted(all, {})),
+    expected: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
+    commands: ['kubectl -n prod create secret generic login --from-literal=password=PASSWORD'],
+  },
+  'a Secret has no such key': {
+    given: observed(wanted, inEtcd([...all, { kind: 'Enabled' }], { 'login/password': '' }), noted(all, {})),
+    expected: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
+    commands: ['kubectl -n prod patch secret login -p \'{"stringData":{"password":"PASSWORD"}}\''],
+  },
+  'some members have no TLS yet': {
+    given: observed(wanted, inEtcd(all), noted(all)),
+    expected: later,
+    printed: true,
+  },
+  'authentication is to be off': {
+    given: observed(
+      withSpec({ auth: authSpec({ enabled: false }) }),
+      https,
+      inEtcd([...all, { kind: 'Enabled' }]),
+      noted(all),
+    ),
+    expected: { kind: 'act', reason: 'SwitchingAuthentication', steps: ['ChangeAuth authentication'] },
+  },
+  'everything is as the spec says': {
+    given: observed(wanted, https, inEtcd([...all, { kind: 'Enabled' }]), noted([...all, { kind: 'Enabled' }])),
+  },
+});

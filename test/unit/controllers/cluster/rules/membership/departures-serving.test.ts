@@ -1,0 +1,219 @@
+// Voters that must leave and still serve: which one leaves first, when, and which member leads then.
+import { departuresRule } from '../../../../../../src/controllers/cluster/rules/membership/departures.rule.ts';
+import {
+  connectedTo,
+  downVoter,
+  voterOnDeletedClaim,
+  leadershipMovedFrom,
+  nodeIs,
+} from '../../../../../support/builders/leaving-members.ts';
+import {
+  claim,
+  awaitingTicket,
+  imagesVerified,
+  latched,
+  member,
+  members,
+  observed,
+  pod,
+  running,
+  voter,
+  withSpec,
+} from '../../../../../support/builders/observed.ts';
+import { testRuleTable } from '../../../../../support/rule-table.ts';
+import { voterAt } from '../../../../../support/builders/versions.ts';
+
+const leading = (short: string) => member(short, voter());
+const a = member('a', voter(), connectedTo('b'));
+const b = member('b', voter(), connectedTo('a'));
+const meshed = (...all: readonly string[]) =>
+  all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
+
+/** The removal of a follower, whose Pod is deleted before the kubelet restarts it. */
+const removalOf = (name: string): readonly string[] =>
+  ['RemoveVoter', 'DeleteTicket', 'DeletePod', 'DeleteService'].map((kind) => `${kind} ${name}`);
+
+testRuleTable(departuresRule, {
+  'a voter whose PVC is being deleted stays until its replacement is a voter': {
+    given: observed(members(a, b, voterOnDeletedClaim('c'), member('d', awaitingTicket()))),
+    expected: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    names: ['shop-ccccc'],
+  },
+  'a voter whose PVC has lost its volume leaves in the same way': {
+    given: observed(members(...meshed('a', 'b', 'd'), member('c', voter(), claim({ phase: 'Lost' })))),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
+    },
+  },
+  'a voter whose PVC is being deleted leaves when its replacement is a voter': {
+    given: observed(members(...meshed('a', 'b', 'd'), voterOnDeletedClaim('c'))),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
+    },
+  },
+  'after a refused removal, the voter returns into the PodDisruptionBudget if another is down': {
+    given: observed(members(a, b, downVoter('d'), voterOnDeletedClaim('c', pod({ role: 'learner' })))),
+    expected: { kind: 'act', reason: 'UpdatingPods', steps: ['SetRole shop-ccccc'] },
+  },
+  'after a refused removal, the voter returns into the PodDisruptionBudget if its replacement is gone': {
+    given: observed(members(a, b, voterOnDeletedClaim('c', pod({ role: 'learner' })))),
+    expected: { kind: 'act', reason: 'UpdatingPods', steps: ['SetRole shop-ccccc'] },
+  },
+  'a voter stays while the others are not connected to each other': {
+    given: observed(
+      members(
+        voterOnDeletedClaim('a', connectedTo('b', 'c', 'd')),
+        member('b', voter(), connectedTo('a', 'c')),
+        member('c', voter(), connectedTo('a', 'b')),
+        member('d', voter(), connectedTo('a')),
+      ),
+    ),
+    expected: { kind: 'wait', reason: 'WaitingForConnections', holds: [] },
+    names: ['shop-aaaaa', 'shop-ddddd'],
+  },
+  'a voter that reads through the leader is connected to it': {
+    given: observed(
+      members(
+        member('a', voter(), connectedTo('b', 'c')),
+        member('b', voter(), connectedTo('a', 'c')),
+        member('d', voter(), connectedTo('c')),
+        voterOnDeletedClaim('c'),
+      ),
+    ),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
+    },
+  },
+  'a voter that must leave stays while another one is down': {
+    given: observed(members(...meshed('a', 'b'), downVoter('d'), voterOnDeletedClaim('c'))),
+    expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-ccccc', 'shop-ddddd'],
+  },
+
+  'the follower whose PVC is being deleted leaves, and the leader stays': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(a),
+      nodeIs('a', {}),
+      members(leading('a'), voterOnDeletedClaim('b')),
+    ),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', ...removalOf('shop-bbbbb')],
+    },
+  },
+  'a leader that must leave hands over first': {
+    given: observed(members(...meshed('b', 'c', 'd'), voterOnDeletedClaim('a', connectedTo('b')))),
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+  },
+  'a voter that is behind does not become the leader': {
+    given: observed(
+      members(
+        member('b', voter(), running({ activePeers: ['c1', 'd1'], raftAppliedIndex: 1000 - 301 })),
+        member('c', voter(), connectedTo('b', 'd')),
+        member('d', voter(), connectedTo('b', 'c')),
+        voterOnDeletedClaim('a'),
+      ),
+    ),
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] },
+  },
+  'after three failed transfers the leader leaves without one': {
+    given: observed(members(...meshed('b', 'c', 'd'), voterOnDeletedClaim('a')), leadershipMovedFrom('a', 3)),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', 'RemoveVoter shop-aaaaa'],
+    },
+  },
+  'three voters become one: the followers leave': {
+    given: observed(withSpec({ size: 1 }), members(...meshed('a', 'b', 'c'))),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', ...removalOf('shop-bbbbb')],
+    },
+  },
+  'two voters become one: the leader stays': {
+    given: observed(withSpec({ size: 1 }), members(a, b)),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', ...removalOf('shop-bbbbb')],
+    },
+  },
+  'a voter that is down leaves first': {
+    given: observed(withSpec({ size: 3 }), members(...meshed('a', 'b', 'c', 'd'), downVoter('e'))),
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-eeeee', 'RemoveVoter shop-eeeee'] },
+  },
+  'a voter leaves the zone with the most voters': {
+    given: observed(
+      withSpec({ size: 3 }),
+      members(...meshed('a', 'b', 'c', 'd')),
+      ...['a', 'b'].map((short) => nodeIs(short, { zone: 'east' })),
+      ...['c', 'd'].map((short) => nodeIs(short, { zone: 'west' })),
+      members(...meshed('a', 'b', 'c', 'd', 'e')),
+      nodeIs('e', { zone: 'west' }),
+    ),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
+    },
+  },
+  'the note about a removal is deleted when the removal is no longer needed': {
+    given: observed(members(a, b, member('c', voter(), latched({ removed: 'Scaled' })))),
+    expected: { kind: 'act', reason: 'KeepingMembers', steps: ['Latch shop-ccccc'] },
+  },
+  'a voter that was chosen before is chosen again': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(...meshed('a', 'b'), member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }))),
+    ),
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['SetRole shop-ccccc', ...removalOf('shop-ccccc')] },
+  },
+  'a voter that has the label of a learner already is not labeled again': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(
+        ...meshed('a', 'b'),
+        member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }), pod({ role: 'learner' })),
+      ),
+    ),
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: [...removalOf('shop-ccccc')] },
+  },
+  'the only voter on a cordoned node stays until its replacement is a voter': {
+    given: observed(withSpec({ size: 1 }), members(member('a', voter())), nodeIs('a', { cordoned: true })),
+    expected: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    printed: true,
+  },
+  'the only voter on a cordoned node leaves when its replacement is a voter': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(member('a', voter(), running({ leader: 'b1' })), member('b', voter(), running({ leader: 'b1' }))),
+      nodeIs('a', { cordoned: true }),
+    ),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', ...removalOf('shop-aaaaa')],
+    },
+    mentions: ['node-a'],
+  },
+  'the replacement becomes the leader, though it must change its version too': {
+    given: observed(
+      withSpec({ size: 1, version: '3.6.16' }),
+      members(voterAt('3.6.15', 'a', { activePeers: ['b1'] }), voterAt('3.6.15', 'b', { activePeers: ['a1'] })),
+      nodeIs('a', { cordoned: true }),
+      imagesVerified,
+    ),
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+  },
+  'one of three voters on a cordoned node stays': { given: observed(nodeIs('c', { cordoned: true })) },
+});
