@@ -13,7 +13,7 @@ import { grantsRule } from './rules/auth/grants.rule.ts';
 import { incidentsRule } from './rules/degraded/incidents.rule.ts';
 import { startsRule } from './rules/integrity/starts.rule.ts';
 import { tenantNamespacesRule } from './rules/network/tenant-namespaces.rule.ts';
-import { prepareMembersRule } from './rules/recovery/prepare-members.rule.ts';
+import { preparationRule } from './rules/recovery/preparation.rule.ts';
 import { wait, type Act, type Held, type UnmetNeeds, type Need, type Rule } from './rules/shared/rule.ts';
 
 /** A rule with its own preconditions, and those of its stage. */
@@ -78,7 +78,7 @@ interface BackgroundRule extends StagedRule {
  */
 export const backgroundRules: readonly BackgroundRule[] = [
   {
-    ...prepareMembersRule,
+    ...preparationRule,
     needs: ['own leader', 'names', 'valid spec'],
     concerns: (o) => preparationOf(o) !== undefined,
   },

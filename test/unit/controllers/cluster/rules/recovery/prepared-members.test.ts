@@ -2,7 +2,7 @@
 import type { ObservedMember, PreparedMember } from '../../../../../../src/controllers/cluster/observed/member.ts';
 import type { Observed } from '../../../../../../src/controllers/cluster/observed/observed.ts';
 import type { RestorePodFacts } from '../../../../../../src/controllers/cluster/observed/restore/restore.ts';
-import { prepareMembersRule } from '../../../../../../src/controllers/cluster/rules/recovery/prepare-members.rule.ts';
+import { preparationRule } from '../../../../../../src/controllers/cluster/rules/recovery/preparation.rule.ts';
 import { preparedMembersRule } from '../../../../../../src/controllers/cluster/rules/recovery/prepared-members.rule.ts';
 import { fromSnapshot } from '../../../../../support/builders/from-snapshot.ts';
 import {
@@ -49,7 +49,7 @@ const given = (first: ObservedMember, more: Partial<Observed> = {}): Observed =>
 const onNode = restoring({ node: 'node-1' });
 const refused = { plan: 'RestoringSnapshot', message: 'exceeded quota', isRefused: true } as const;
 
-testRuleTable(prepareMembersRule, {
+testRuleTable(preparationRule, {
   'nothing while the restore Pod has no node': { given: given(restoring()) },
   'then the Pod of the first member': {
     given: given(onNode),

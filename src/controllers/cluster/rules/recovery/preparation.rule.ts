@@ -13,8 +13,8 @@ import { actIfAny, type Rule } from '../shared/rule.ts';
 import { optionalBackupHash, isRestoringFromBackup } from './from-backup.ts';
 import { isFirstPodRefused, isRoomNeeded, prepareFirstPodStep, prepareJoiningSteps } from './prepared.ts';
 
-export const prepareMembersRule: Rule = {
-  name: 'prepare-members',
+export const preparationRule: Rule = {
+  name: 'preparation',
   does: 'Creates the Pods and PVCs of all new members while the data of a restore or a quorum recovery is loaded.',
   avoids: 'Pod starts follow each other, and one of them prolongs the outage of a restore in place.',
   decide(o) {
