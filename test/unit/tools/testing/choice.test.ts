@@ -138,6 +138,7 @@ describe('npm test', () => {
       'corrupt-follower',
       'corrupt-at-boot',
       'corrupt-two-of-three',
+      'restore-anti-affinity',
       'restore-elsewhere',
       'robustness-1',
       'restore-on-early-patch',
