@@ -303,7 +303,7 @@ function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationP
     return whyNoRestore(o, cluster) ?? waitForOtherRestore(o, cluster) ?? restorePreparationProgress(o, cluster);
   const message =
     done.newClusterID === undefined
-      ? 'The data of the snapshot replaces the old data.'
+      ? 'The restored data replaces the old data.'
       : 'The data is restored. This ends when the cluster has settled.';
   return (
     progressAfterDataReplaced(cluster, describeRecoveredData(o.operation.spec.restore, done, cluster.status), done) ??
@@ -341,7 +341,7 @@ function waitForOtherRestore({ operation }: ObservedOperation, { status }: EtcdC
  * often why somebody restores.
  */
 function restorePreparationProgress(o: ObservedOperation, { spec, status }: EtcdCluster): OperationProgress {
-  const kept = 'The old members stay until the data of the snapshot is complete.';
+  const kept = 'The old members stay until the restored data is complete.';
   if (spec.size === 0) return inProgress('ClusterHibernated', `${kept} The restore begins when you set spec.size.`);
   const { plan } = status ?? {};
   const own = [plan, ...(plan?.also ?? [])].find((each) => each !== undefined && isOfRestore(each.reason));

@@ -9,6 +9,7 @@ import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import { deepEqual } from '../../../../values/deep-equal.ts';
+import { formatShortList } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { dataLossReason } from '../../assess/data.ts';
 import { damagedFileOf } from '../../assess/disk-faults.ts';
@@ -205,7 +206,7 @@ function hasRestoreSpecChanged(o: Observed, { bootstrap, needsAuth }: RestoreSta
 
 const inPlaceRestoreContext = (o: Observed, { bootstrap, operation }: RestoreStatus): RestoreContext => ({
   record: bootstrap,
-  impact: 'The data of the snapshot does not replace the old data yet',
+  impact: 'The restored data does not replace the old data yet',
   next: 'The operator stops no old member until the new data is complete.',
   correct:
     operation === undefined
@@ -218,7 +219,7 @@ function createSuccessorClaim(o: Observed, { bootstrap }: RestoreStatus): Act | 
   const [member = ''] = bootstrap.members;
   const step = createDetachedClaimStep(o, { member, version: bootstrap.version });
   return withLowPriority(
-    act('RestoringSnapshot', `The operator creates the PVC ${member} for the data of the snapshot.`, [step]),
+    act('RestoringSnapshot', `The operator creates the PVC ${member} for the restored data.`, [step]),
   );
 }
 
@@ -245,7 +246,7 @@ function commitDataReplacement(
   const time = rfc3339(o.now);
   const bootstrap = { ...restore.bootstrap, ...restoreResultOf(successor.latch), startTime: time };
   const recovery = { clusterID, time, ...operationNoteFor(o.restoreAsked) };
-  const { warning = 'The data of the snapshot is complete. The operator now stops the old members.' } =
+  const { warning = 'The restored data is complete. The operator now stops the old members.' } =
     bootstrap.reached ?? {};
   return act('ReplacingData', warning, [{ kind: 'ReplaceData', bootstrap, recovery }]);
 }
@@ -295,12 +296,12 @@ const shutdownMessagesFor = (record: Bootstrap | undefined, old: readonly Observ
   record?.survivors === undefined
     ? {
         reason: 'ReplacingData',
-        message: `Clients cannot use the cluster: the data of a snapshot replaces that of ${formatMemberNames(old)}.`,
-        next: 'The cluster then starts with the data of the snapshot. The old PVCs stay.',
+        message: `Clients cannot use the cluster: restored data replaces that of ${formatMemberNames(old)}.`,
+        next: 'The cluster then starts with the restored data. The old PVCs stay.',
       }
     : {
         reason: 'RecoveringQuorum',
-        message: `Clients cannot use the cluster: the operator stops the members that are left of ${formatMemberNames(old)}.`,
+        message: `Clients cannot use the cluster: the operator stops what is left of the old members. Data is left on ${formatShortList(record.survivors)}.`,
         next: 'A new etcd cluster then starts with the data that is left. The old PVCs stay.',
       };
 
