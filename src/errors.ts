@@ -98,6 +98,9 @@ export class StoreError extends Error {
 export const isKubeRejection = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Forbidden' || error.code === 'Invalid');
 
+/** Whether Kubernetes' message is that of a ResourceQuota which is used up. No code says so. */
+export const isQuotaRefusal = (message = ''): boolean => message.includes('exceeded quota');
+
 /** Whether the error says that a list of Kubernetes objects exceeds a limit of the operator. */
 export const isTooLarge = (error: unknown): error is KubeError =>
   error instanceof KubeError && error.code === 'TooLarge';

@@ -240,6 +240,7 @@ test/unit/controllers/cluster/loop/restore-in-place.test.ts:
 test/unit/controllers/cluster/loop/prepared-members.test.ts:
   - a Pod that shares its PVC with a restore Pod gets only the node of that Pod
   - a restore in place stops no old member while the Pod of the restored one starts, or cannot start
+  - a restore in place stops no serving member while a change of the spec fails on its canary
   - prepared members keep no room or quota from a restore or from an old member
   - a member that has started is never deleted as a prepared one
 test/unit/controllers/cluster/loop/restore-waits.test.ts:

@@ -57,10 +57,11 @@ export function advanceCluster(before: SimState): AdvanceResult {
   return { world, violations: [...violations, ...tlsPartitions(world)] };
 }
 
-/** Advances a member outside the cluster (see replacement.ts): it never starts, and its Pod only ends. */
+/** Advances a member outside the cluster (see replacement.ts): it never starts, and its Pod only waits or ends. */
 const advanceDetachedMember = (m: SimMember): Changes => {
   if (m.restorePod !== 'none') return advanceRestorePod(m);
   if (m.pod === 'deleting') return m.node === 'lost' ? {} : afterPodEnds(m);
+  if (m.pod === 'pending' && m.ticket === 'none' && m.fault !== 'pending' && !m.hasRun) return { pod: 'awaitsTicket' };
   return m.pod === 'none' && m.claim === 'deleting' ? noClaim : {};
 };
 

@@ -75,7 +75,7 @@ function withReplacement(w: SimState, o: Observed): Observed {
     ...o,
     members,
     ...(isAsked ? { restoreAsked: { operation: 'back', createdAt: now, restore: fromSnapshot } } : {}),
-    ...(successor === undefined ? {} : { successor: successorOf(o, successor) }),
+    ...(successor === undefined ? {} : successorOf(o, successor)),
   };
 }
 
@@ -88,9 +88,13 @@ function oldMember(w: SimState, o: Observed, m: SimMember): ObservedMember {
   return { ...is, ...readingPodOf(o, is, m) };
 }
 
-function successorOf(o: Observed, m: SimMember): ObservedMember {
-  const is = { ...factsOf(m), answer: notAskedAnswer };
-  return m.restorePod === 'none' ? is : { ...is, restorePod: restorePodOf(o, is, m.restorePod) };
+/** Its Pod is a prepared one until its PVC is adopted. */
+function successorOf(o: Observed, m: SimMember): Pick<Observed, 'successor' | 'prepared'> {
+  const { pod, ...is } = { ...factsOf(m), answer: notAskedAnswer };
+  const successor = m.restorePod === 'none' ? is : { ...is, restorePod: restorePodOf(o, is, m.restorePod) };
+  if (pod === undefined) return { successor };
+  const { name, peerURL, answer } = is;
+  return { successor, prepared: [{ name, peerURL, answer, pod, latch: {}, token: 't', isPinned: false }] };
 }
 
 const backupName = 'shop-before-aaaaa';

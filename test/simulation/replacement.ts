@@ -156,14 +156,16 @@ export const detachedMemberInvariants: Readonly<Partial<Record<StepKind, StepInv
     'lets go of a Pod that nobody gave up': ({ before, m }) => before.quorumLost?.givenUp.includes(m.name) !== true,
   },
   ReleaseClaim: {
-    'gives up an old claim without its note': ({ m }) => m.data && m.latch.removed !== 'Superseded',
+    'gives up an old claim without its note': ({ m }) =>
+      m.data && m.latch.removed !== 'Superseded' && m.latch.removed !== 'Corrupt',
     'gives up an old claim while its Pod runs': ({ m }) => m.pod !== 'none',
   },
   AdoptClaim: {
     'takes the new data over beside old members': ({ before }) => before.replacement?.old.some(hasPod) === true,
     'takes over data that was given up': ({ before, step }) => isReleased(before, step),
   },
-  CreatePod: { 'runs a member apart from the cluster': ({ before, m }) => isDetached(before, m.name) },
+  CreatePod: { 'runs a member apart from the cluster': ({ before, m }) => isOld(before, m) },
+  WriteTicket: { 'lets a member start apart from the cluster': ({ before, m }) => isDetached(before, m.name) },
 };
 
 const isComplete = (m: SimMember | undefined): boolean =>

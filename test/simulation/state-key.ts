@@ -21,7 +21,7 @@ export function stateKey(w: SimState): string {
   let key = `${w.size} ${w.leader !== undefined} ${w.asks} ${w.clusterVersion} ${w.downgrade} ${w.ordered} ${w.isHalfWritten} ${w.services} ${w.isOrdered} ${w.budget} ${w.clusterID} ${w.followed} ${w.alarm} ${w.isLarge}`;
   key += ` ${plannedNameCount(w)} ${w.retention} ${w.foreign} ${w.sticky} ${w.missesAnnouncements} ${w.paused} ${w.unfit} ${w.restores} ${canaryKey(w)} ${w.isNarrow} ${w.onlyMember} ${w.backup} ${words.get('') ?? ''} ${w.tls.asks} ${w.tls.authorities}`;
   key += ` ${w.clusterID ? '' : (w.bootstrap?.length ?? 'none')}`;
-  key += replacementKey(w) + quorumLossKey(w) + placementKey(w);
+  key += replacementKey(w) + (words.get(w.replacement?.prepared ?? 'none') ?? '') + quorumLossKey(w) + placementKey(w);
   key += members.sort().join('\n');
   keys.set(w, key);
   return key;

@@ -129,15 +129,7 @@ export class ClusterMemory {
       scheduled: this.schedules.refersTo(key),
       hasEtcdUsers: this.users.refersTo(key),
       outdated: entry.outdated.signal,
-      ...(refusal === undefined
-        ? {}
-        : {
-            refused: {
-              plan: refusal.plan,
-              message: refusal.message,
-              ...(refusal.isRefused === true && { isRefused: true }),
-            },
-          }),
+      ...(refusal === undefined ? {} : { refused: { plan: refusal.plan, message: refusal.message } }),
     };
   }
 

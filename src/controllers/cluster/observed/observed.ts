@@ -149,9 +149,9 @@ export interface Observed {
   readonly earlier?: EarlierObservation;
   /**
    * `plan`: the reason of the plan whose act was refused last. `message`: that of Kubernetes or etcd. Absent after the
-   * act succeeds. `isRefused`: Kubernetes does not accept the object.
+   * act succeeds.
    */
-  readonly refused?: { readonly plan: Reason; readonly message: string; readonly isRefused?: boolean };
+  readonly refused?: { readonly plan: Reason; readonly message: string };
 }
 
 /**

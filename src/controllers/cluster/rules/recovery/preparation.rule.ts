@@ -11,7 +11,7 @@ import { unusedMemberNames } from '../../steps/member.ts';
 import type { Step } from '../../steps/step.ts';
 import { actIfAny, type Rule } from '../shared/rule.ts';
 import { optionalBackupHash, isRestoringFromBackup } from './from-backup.ts';
-import { isFirstPodRefused, isRoomNeeded, prepareFirstPodStep, prepareJoiningSteps } from './prepared.ts';
+import { firstPodRefusal, isRoomNeeded, prepareFirstPodStep, prepareJoiningSteps } from './prepared.ts';
 
 export const preparationRule: Rule = {
   name: 'preparation',
@@ -40,7 +40,7 @@ function isRestoreDoubtful(o: Observed, { first: { restorePod, failedRestore } }
 function firstPodSteps(o: Observed, preparation: Preparation): Step[] {
   const { first, firstPrepared } = preparation;
   const place = nodeForFirstPod(preparation);
-  if (place === undefined || (firstPrepared ?? first.pod) !== undefined || isFirstPodRefused(o, first)) return [];
+  if (place === undefined || (firstPrepared ?? first.pod ?? firstPodRefusal(o, first)) !== undefined) return [];
   if (place !== 'any') return [prepareFirstPodStep(o, preparation, place.node)];
   return o.successor === undefined ? [] : [prepareFirstPodStep(o, preparation, undefined)];
 }

@@ -44,13 +44,13 @@ function joiningStartedCluster(o: Observed): readonly PreparedMember[] {
 }
 
 /**
- * The first member's Pod is due when the data is restored, and has replaced the old data. One without a node is
+ * The first member's Pod is due when the data is restored, and the old members are gone. One without a node is
  * deleted instead: its next Pod is not pinned, and does not wait for a retry of the scheduler. The rule `pods` has to
  * see one that is terminating.
  */
 function firstIfDue(o: Observed, preparation: Preparation): readonly PreparedMember[] {
   const { first, firstPrepared: m } = preparation;
-  if (latchedClusterID(o) !== undefined || awaitsRestore(first) || m?.pod?.node === undefined) return [];
+  if (o.successor !== undefined || awaitsRestore(first) || m?.pod?.node === undefined) return [];
   return m.pod.deleting || isFirstPodUsable(o, preparation, m) ? [m] : [];
 }
 

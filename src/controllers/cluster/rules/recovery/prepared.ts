@@ -1,39 +1,33 @@
-// What prepared members are created from, when they give way, and how long a restore waits for them. Pure.
+// What prepared members are created from, and when they give way. Pure.
 // Why members are prepared: docs/decisions/0023-restores.md
 import { annotations, labels } from '../../../../crd/labels.ts';
+import { isQuotaRefusal } from '../../../../errors.ts';
 import type { KubeObject } from '../../../../kube/objects.ts';
 import { awaitsRestore } from '../../assess/data.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { memberProblem } from '../../assess/member-problems.ts';
-import { awaitsTicket } from '../../assess/members.ts';
-import { awaitsPlatform, isPodStartOverdue } from '../../assess/pod-start.ts';
 import type { Preparation } from '../../assess/prepared.ts';
-import { hasTimerLasted, podlessTimer, timerStartedAt } from '../../assess/timers.ts';
+import { podlessTimer, timerStartedAt } from '../../assess/timers.ts';
 import { withoutClusterUID } from '../../desired/names.ts';
 import { memberSelector } from '../../desired/services.ts';
 import type { ObservedMember, PreparedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { PodFacts } from '../../observed/pod.ts';
 import { createMembersSteps, createPodStep } from '../../steps/member.ts';
 import type { Step } from '../../steps/step.ts';
 import { unschedulableMembers } from '../membership/new-members.ts';
-import { kubectl } from '../shared/commands.ts';
-import { stalled, type Held } from '../shared/rule.ts';
-import { explainStuckPods } from '../shared/terminating.ts';
-import { waitForData, type RestoreContext } from './restore.ts';
 
 /**
- * Whether the room or quota of prepared members is possibly needed: Kubernetes refuses another object, or a member of
- * a cluster that still serves finds no node.
+ * Whether the room or quota of prepared members is possibly needed: a quota refuses another object, or a member of a
+ * cluster that still serves finds no node.
  */
 export const isRoomNeeded = (o: Observed): boolean =>
-  o.refused?.isRefused === true || (o.membership.known && unschedulableMembers(o).length > 0);
+  isQuotaRefusal(o.refused?.message) || (o.membership.known && unschedulableMembers(o).length > 0);
 
 /**
  * The observation as it will be once the old members are gone. Their canary, TLS modes and authentication must not
  * shape the new Pods: the restored data has other users, for example.
  */
-function asNewCluster({ auth: _, ...o }: Observed, { first, joining }: Preparation): Observed {
+function asNewCluster(observed: Observed, { first, joining }: Preparation): Observed {
+  const { auth: _, ...o } = observed;
   const { clusterID: __, ...status } = o.cluster.status ?? { observedGeneration: -1 };
   const membership = { known: false, why: 'the new cluster has not started' } as const;
   return { ...o, cluster: { ...o.cluster, status }, members: [first, ...joining], membership };
@@ -84,35 +78,8 @@ export function isOutdatedPreparation(o: Observed, preparation: Preparation, m: 
   return pod.podHash !== notes[annotations.podHash] || pod.imageHash !== notes[annotations.imageHash];
 }
 
-/** Whether Kubernetes has refused the first member's Pod. Once the restore Pod has freed its quota, it is tried again. */
-export function isFirstPodRefused(o: Observed, first: ObservedMember): boolean {
+/** Why Kubernetes has refused the first member's Pod. Once the restore Pod has freed its quota, it is tried again. */
+export function firstPodRefusal(o: Observed, first: ObservedMember): string | undefined {
   const since = awaitsRestore(first) ? 0 : (timerStartedAt(o, podlessTimer(first)) ?? Infinity);
-  return (o.earlier?.refusedInBackground ?? []).some(({ target, at }) => target === first.name && at >= since);
-}
-
-/** How long a restore in place waits for a Pod whose creation fails without a refusal, as with a broken webhook. */
-const podCreationTimeoutMs = 10_000;
-
-/** A Pod that has ended before its start was refused by the kubelet. */
-const lacksRoom = ({ unschedulableSince, finished }: PodFacts): boolean => unschedulableSince !== undefined || finished;
-
-const getsNoPod = (o: Observed, first: ObservedMember): boolean =>
-  isRoomNeeded(o) || isFirstPodRefused(o, first) || hasTimerLasted(o, podlessTimer(first), podCreationTimeoutMs);
-
-/**
- * Keeps the old members serving until the Pod of the restored one lacks only its ticket. Not if that Pod gets no node
- * or quota, or does not start for minutes: it possibly needs what the old members hold.
- */
-export function waitForFirstPod(o: Observed, context: RestoreContext, first: ObservedMember): Held | undefined {
-  const m = o.prepared?.find(({ name }) => name === first.name);
-  const next = 'The operator then stops the old members.';
-  const waiting = waitForData({ ...context, next }, `The data is complete. The Pod of ${first.name} is starting.`);
-  if (m?.pod === undefined) return getsNoPod(o, first) ? undefined : waiting;
-  if (m.pod.deleting) return { ...waiting, ...explainStuckPods(o, [m]) };
-  if (awaitsTicket(m) || lacksRoom(m.pod)) return undefined;
-  if (awaitsPlatform(m)) return isPodStartOverdue(o, m) ? undefined : waiting;
-  return stalled('NewMemberStuck', `${context.impact}: ${m.name} cannot start (${memberProblem(m)}).`, {
-    next: 'The operator stops no old member before that.',
-    action: `Correct the cause, or the spec. For details run ${kubectl(o, `describe pod ${m.name}`)}.`,
-  });
+  return o.earlier?.refusedInBackground?.find(({ target, at }) => target === first.name && at >= since)?.message;
 }

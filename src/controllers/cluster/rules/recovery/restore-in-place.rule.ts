@@ -49,8 +49,8 @@ import { explainStuckPods } from '../shared/terminating.ts';
 import { recoverFromSurvivors } from './continue-with-data.ts';
 import { handleLostVolumes } from './lost-volumes.ts';
 import { isRestoreToOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from './newest.ts';
-import { waitForFirstPod } from './prepared.ts';
 import { readRaftLogs } from './raft-logs.ts';
+import { waitForFirstPod, waitForProvenSpec } from './ready-to-replace.ts';
 import {
   isOfDeletedSnapshot,
   restoreData,
@@ -68,7 +68,7 @@ export const restoreInPlaceRule: Rule = {
   decide(o) {
     const { clusterID, restore, bootstrap } = o.cluster.status ?? {};
     if (isRecovering(o))
-      return adoptRestoredClaim(o) ?? stopOldMembers(o) ?? (bootstrap && handleLostVolumes(o, bootstrap));
+      return stopOldMembers(o) ?? adoptRestoredClaim(o) ?? (bootstrap && handleLostVolumes(o, bootstrap));
     // With an invalid spec, the old members would end, and the new one would not start.
     if (clusterID === undefined || specProblems(o).length > 0) return undefined;
     return restore === undefined ? beginRestore(o) : continueRestore(o, clusterID, restore);
@@ -133,15 +133,25 @@ function restoreFromStore(o: Observed, clusterID: string, restore: RestoreStatus
   const { successor } = o;
   if (successor?.claim === undefined)
     return waitForRestorePrerequisites(o, purpose) ?? createSuccessorClaim(o, restore);
-  if (successor.claim.deleting) return waitForData(purpose, `The PVC ${successor.name} is being deleted.`);
+  if (successor.claim.deleting) return releaseDeletedClaim(purpose, successor);
   const verdict = restoreData(o, purpose, successor);
   if (verdict !== undefined) return verdict.kind === 'act' ? withLowPriority(verdict) : verdict;
   return (
     ensureNewestWrites(o, restore, successor) ??
-    waitForCertificates(o, notedTLS(successor.latch), purpose.impact) ??
-    waitForFirstPod(o, purpose, successor) ??
+    waitUntilMemberCanStart(o, purpose, successor) ??
     commitDataReplacement(o, clusterID, restore, successor)
   );
+}
+
+const waitUntilMemberCanStart = (o: Observed, context: RestoreContext, { latch }: ObservedMember) =>
+  waitForCertificates(o, notedTLS(latch), context.impact) ??
+  waitForProvenSpec(o, context) ??
+  waitForFirstPod(o, context);
+
+/** Kubernetes deletes a PVC only after its Pods. The restore then begins again, with another one. */
+function releaseDeletedClaim(context: RestoreContext, successor: ObservedMember): RuleVerdict {
+  const message = `The PVC ${successor.name} is being deleted. The operator then creates another one.`;
+  return actIfAny('RestoringSnapshot', message, deleteRestorePod(successor)) ?? waitForData(context, message);
 }
 
 /**
@@ -174,12 +184,13 @@ const stillWritingMessage =
 /**
  * Stops the old members, and gives the new one the data of the member with the longest log, as after a loss of quorum.
  */
-function restoreFromMemberVolumes(o: Observed, clusterID: string, { bootstrap }: RestoreStatus): RuleVerdict {
+function restoreFromMemberVolumes(o: Observed, clusterID: string, restore: RestoreStatus): RuleVerdict {
   if (!possiblyAcceptsWrites(o))
     return cancelRestore(o, 'The members no longer accept writes, so the restore begins again.');
   return (
     discardRestoredData(o, stillWritingMessage) ??
-    recoverFromSurvivors(o, clusterID, operationNoteFor(o.restoreAsked), bootstrap.restore)
+    waitForProvenSpec(o, inPlaceRestoreContext(o, restore)) ??
+    recoverFromSurvivors(o, clusterID, operationNoteFor(o.restoreAsked), restore.bootstrap.restore)
   );
 }
 
@@ -256,10 +267,9 @@ function adoptRestoredClaim(o: Observed): RuleVerdict | undefined {
   const { name = '', claim } = o.successor ?? {};
   if (claim === undefined) return undefined;
   const metadata = { labels: memberLabels(clusterName(o), name) };
-  const adoption = act('ReplacingData', `The restored PVC ${name} becomes that of the first member.`, [
+  return act('ReplacingData', `The restored PVC ${name} becomes that of the first member.`, [
     { kind: 'AdoptClaim', member: name, uid: claim.uid, metadata },
   ]);
-  return { ...adoption, lacks: 'everything' };
 }
 
 // Other data replaces that of the whole cluster. The old members end before the first new one starts, and their PVCs

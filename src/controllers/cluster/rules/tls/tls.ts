@@ -1,4 +1,5 @@
 // Waits because of TLS: a Secret is wrong, or members refuse the operator. Pure.
+import { isQuotaRefusal } from '../../../../errors.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { currentTLS } from '../../assess/tls.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -67,7 +68,7 @@ function stallOnIssuanceRefusal(o: Observed, unmet: UnmetNeeds = []): Held | und
   if (certificates?.refusal === undefined) return undefined;
   return stalled('MissingPermission', `The operator cannot issue or renew certificates: ${certificates.refusal}.`, {
     next: 'The operator tries again at least every minute. Certificates stay valid until they expire.',
-    action: certificates.refusal.includes('exceeded quota')
+    action: isQuotaRefusal(certificates.refusal)
       ? `Raise the quota that the message names: ${kubectl(o, 'describe resourcequotas')}. The canary for a new certificate needs one more Secret.`
       : 'Allow what the message names. The roles for that are in the Helm chart and in `manifests/rbac`.',
     lacks: unmet,

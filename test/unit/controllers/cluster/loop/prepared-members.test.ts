@@ -179,11 +179,25 @@ describe('a restore in place whose data is complete', () => {
     expect(await statusOf(env)).toMatchObject({ clusterID, readyMembers: 3, plan });
   });
 
-  test('goes on after five minutes without a start: the Pod can need what the old members hold', async () => {
-    const { env, operator } = await withFirstPod({ reason: 'ContainerCreating', message: '' });
+  test('stops no old member for a Pod that makes no progress, and stalls after five minutes', async () => {
+    const { env, operator, clusterID } = await withFirstPod({ reason: 'ContainerCreating', message: '' });
     env.now += 300_000;
     await passes(env, operator, 2);
-    expect((await statusOf(env))?.clusterID).toBeUndefined();
+    expect(await statusOf(env)).toMatchObject({ clusterID, plan: { kind: 'Stalled', reason: 'NewMemberStuck' } });
+  });
+
+  test('stops no old member while a change fails on its canary, and goes on when that is reverted', async () => {
+    const { env, operator, clusterID } = await inPlace();
+    await editSpec(env, { etcd: { snapshotCount: 20_000 } });
+    await reconcileUntil(env, operator, async () => (await statusOf(env))?.trial !== undefined);
+    const canary = (await statusOf(env))?.trial?.member ?? '';
+    env.kubelet.crash(canary, { message: 'invalid value for flag' });
+    env.kubelet.brokenRestore = undefined;
+    await passes(env, operator, 40);
+    expect(await statusOf(env)).toMatchObject({ clusterID, readyMembers: 2 });
+    env.kubelet.mend(canary);
+    await editSpec(env, { etcd: { snapshotCount: null } });
+    await untilReplaced(env, operator, clusterID);
   });
 
   test('goes on if the Pod finds no node, and prepares no other member, which could take that node', async () => {
@@ -222,13 +236,35 @@ test('with quota for one more Pod, the first member starts after the restore Pod
   expect(namesOf(await preparedPods(env))).toContain(first);
 });
 
-test('a Pod whose creation keeps failing holds the restore only briefly', async () => {
+test.each([
+  new KubeError('Unavailable', 'failed calling webhook'),
+  new KubeError('Forbidden', 'minimum cpu usage per Container is 5m'),
+])('the old members keep serving while Kubernetes creates no Pod for another cause: %s', async (error) => {
   const { env, operator, clusterID } = await inPlace();
   env.admit = (_, object) => {
-    if (isPrepared(object)) throw new KubeError('Unavailable', 'failed calling webhook');
+    if (isPrepared(object)) throw error;
     return object;
   };
+  env.kubelet.brokenRestore = undefined;
+  await passes(env, operator, 30);
+  expect(await statusOf(env)).toMatchObject({ clusterID, readyMembers: 3 });
+  expect(JSON.stringify(await statusOf(env))).toContain(error.message);
+  refuse(env, () => false);
   await untilReplaced(env, operator, clusterID);
+});
+
+test('a restore in place begins again when its PVC is deleted', async () => {
+  const { env, operator } = await inPlace();
+  await passes(env, operator);
+  const name = await firstNameOf(env);
+  const before = (await list(env, podKind)).filter(({ metadata }) => metadata?.name?.startsWith(name));
+  const { metadata } = await env.others.get(claimKind, { ...at, name });
+  await env.others.delete(claimKind, { ...at, name }, metadata?.uid ?? '');
+  await passes(env, operator);
+  const now = uidsOf(await list(env, podKind));
+  expect(before).toHaveLength(2);
+  expect(uidsOf(before).filter((uid) => now.includes(uid))).toEqual([]);
+  expect(namesOf(await list(env, podKind))).toContain(`${name}-restore`);
 });
 
 test('prepared members give their quota to the Pod of an old member', async () => {

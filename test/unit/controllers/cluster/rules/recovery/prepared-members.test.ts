@@ -47,7 +47,7 @@ const given = (first: ObservedMember, more: Partial<Observed> = {}): Observed =>
   );
 
 const onNode = restoring({ node: 'node-1' });
-const refused = { plan: 'RestoringSnapshot', message: 'exceeded quota', isRefused: true } as const;
+const refused = { plan: 'RestoringSnapshot', message: 'exceeded quota' } as const;
 
 testRuleTable(preparationRule, {
   'nothing while the restore Pod has no node': { given: given(restoring()) },
@@ -56,7 +56,7 @@ testRuleTable(preparationRule, {
     expected: { kind: 'act', reason: 'CreatingMembers', steps: ['CreatePod shop-aaaaa'] },
   },
   'nothing beside a restore Pod that has failed': { given: given(restoring({ node: 'node-1', state: 'failed' })) },
-  'nothing while Kubernetes refuses another object': { given: given(onNode, { refused }) },
+  'nothing while a quota refuses another object': { given: given(onNode, { refused }) },
   'restored data gets an ordinary Pod': { given: given(restored) },
 });
 
@@ -76,7 +76,7 @@ testRuleTable(preparedMembersRule, {
     given: given(onNode, { prepared: [firstPod('node-1', { token: 'earlier' })] }),
     expected: deletion,
   },
-  'a Pod gives way while Kubernetes refuses another object': {
+  'a Pod gives way while a quota refuses another object': {
     given: given(onNode, { prepared: [firstPod('node-1')], refused }),
     expected: deletion,
   },
