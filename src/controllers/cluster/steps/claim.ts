@@ -3,7 +3,7 @@ import { annotations, labels } from '../../../crd/labels.ts';
 import { claimKind, type Claim, type ObjectMeta } from '../../../kube/objects.ts';
 import { latchAnnotations, type Latch } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
-import { namespacedName, formatKeyValues, type StepDefinitions, adoptionPatch } from './definition.ts';
+import { namespacedName, formatKeyValues, type StepDefinitions, ordinaryMemberPatch } from './definition.ts';
 import { targetResourceKinds, formatMetadata, targetDisplayNames } from './objects.ts';
 
 /** A step that creates, deletes, expands, adopts or releases the PVC of a member. */
@@ -38,7 +38,7 @@ export const claimSteps: StepDefinitions<ClaimStep> = {
   },
   AdoptClaim: {
     execute: ({ kube }, o, { member, uid, metadata }) =>
-      kube.patch(claimKind, namespacedName(o, member), adoptionPatch(uid, metadata)),
+      kube.patch(claimKind, namespacedName(o, member), ordinaryMemberPatch(uid, metadata)),
     describe: ({ uid, metadata }) => `takes over the PVC with UID ${uid}${formatMetadata(metadata)}`,
   },
   ReleaseClaim: {

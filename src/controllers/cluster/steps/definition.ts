@@ -50,7 +50,7 @@ export function formatKeyValues(all: Readonly<Record<string, unknown>>): string 
   return pairs.length === 0 ? '' : `: ${pairs.join(' ')}`;
 }
 
-/** The patch with which a PVC or Pod becomes that of an ordinary member. */
-export const adoptionPatch = (uid: string, metadata: ObjectMeta) => ({
+/** A patch of the metadata, after which a PVC or Pod is no prepared one. */
+export const ordinaryMemberPatch = (uid: string, metadata: ObjectMeta) => ({
   metadata: { ...metadata, uid, labels: { ...metadata.labels, [labels.preparedFor]: null } },
 });

@@ -7,7 +7,7 @@ import { etcdContainerName, imagesAnnotation } from '../desired/container.ts';
 import { ticketName, type Role } from '../desired/names.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { namespacedName, type StepDefinitions, adoptionPatch } from './definition.ts';
+import { namespacedName, type StepDefinitions, ordinaryMemberPatch } from './definition.ts';
 import { formatMetadata } from './objects.ts';
 
 /** The step that changes the etcd image of a Pod in place. */
@@ -87,7 +87,7 @@ export const podSteps: StepDefinitions<PodStep> = {
   },
   AdoptPod: {
     execute: ({ kube }, o, { member, uid, metadata }) =>
-      kube.patch(podKind, namespacedName(o, member), adoptionPatch(uid, metadata)),
+      kube.patch(podKind, namespacedName(o, member), ordinaryMemberPatch(uid, metadata)),
     describe: ({ uid, metadata }) => `takes over the Pod with UID ${uid}${formatMetadata(metadata)}`,
   },
   ReleasePod: {
@@ -103,9 +103,11 @@ export const podSteps: StepDefinitions<PodStep> = {
   },
   TouchPod: {
     execute: ({ kube }, o, { member, uid, at: time }) =>
-      kube.patch(podKind, namespacedName(o, member), {
-        metadata: { uid, annotations: { [annotations.touched]: time } },
-      }),
+      kube.patch(
+        podKind,
+        namespacedName(o, member),
+        ordinaryMemberPatch(uid, { annotations: { [annotations.touched]: time } }),
+      ),
     describe: ({ uid }) => `annotates the Pod with UID ${uid}, so that its kubelet looks at it`,
   },
   SetInQuorum: {

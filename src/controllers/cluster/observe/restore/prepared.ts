@@ -1,7 +1,7 @@
 // Separates the objects of prepared members from all others, so that only their own rules see them. Pure.
 import { annotations, labels } from '../../../../crd/labels.ts';
 import type { KubeObject } from '../../../../kube/objects.ts';
-import { ticketName, type ClusterName } from '../../desired/names.ts';
+import { restorePodName, ticketName, type ClusterName } from '../../desired/names.ts';
 import { latchOf } from '../../observed/latch.ts';
 import type { PreparedMember } from '../../observed/member.ts';
 import { findMemberClaim, hasClusterUID, isOwned, joinUnlistedMember } from '../join.ts';
@@ -18,7 +18,8 @@ export function splitPrepared(
   const isPrepared = (object: KubeObject): boolean =>
     tokenOf(object) !== undefined &&
     (hasClusterUID(cluster)(object) || isOwned(cluster, object)) &&
-    !hasPossiblyStarted(reads, nameOf(object));
+    !hasPossiblyStarted(reads, nameOf(object)) &&
+    !isOnRestoredData(cluster, reads, nameOf(object));
   const names = new Set([...reads.claims, ...reads.pods].filter(isPrepared).map(nameOf));
   if (names.size === 0) return { prepared: [], others: reads };
   // The PVC that gets the restored data has no such label. It stays with its member, and so does the Service.
@@ -51,3 +52,14 @@ export function splitPrepared(
 const hasPossiblyStarted = (reads: KubeReads, name: string): boolean =>
   latchOf(findMemberClaim(reads, name)).claimUID !== undefined ||
   reads.tickets.some((ticket) => nameOf(ticket) === ticketName(name));
+
+/**
+ * Whether the Pod is an ordinary one already: it belongs to the cluster, has its node, and its PVC has the data. It
+ * keeps the label until its start, because each earlier change of the Pod would delay its kubelet by up to a second.
+ */
+function isOnRestoredData(cluster: ClusterName, reads: KubeReads, name: string): boolean {
+  const pod = reads.pods.filter(hasClusterUID(cluster)).find((each) => nameOf(each) === name);
+  const { restored = 'No' } = latchOf(findMemberClaim(reads, name));
+  const isRestoring = restored === 'No' || reads.restorePods.some((each) => nameOf(each) === restorePodName(name));
+  return pod?.spec?.nodeName !== undefined && !isRestoring;
+}

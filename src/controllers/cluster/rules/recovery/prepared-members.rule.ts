@@ -44,7 +44,7 @@ function joiningStartedCluster(o: Observed): readonly PreparedMember[] {
 }
 
 /**
- * The first member's Pod is due when the data is restored, and the old members are gone. One without a node is
+ * In a restore in place, the first member's Pod is due when the old members are gone. One without a node is
  * deleted instead: its next Pod is not pinned, and does not wait for a retry of the scheduler. The rule `pods` has to
  * see one that is terminating.
  */

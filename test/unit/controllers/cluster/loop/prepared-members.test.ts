@@ -119,6 +119,17 @@ describe('the Pods that were created beside the restore Pod become the members',
   });
 });
 
+test('no change of the first Pod delays its kubelet between the end of the restore and the ticket', async () => {
+  const { env, operator } = await newCluster();
+  await passes(env, operator);
+  const before = operator.writes.length;
+  env.kubelet.brokenRestore = undefined;
+  await untilSettled(env, operator);
+  const writes = operator.writes.slice(before).filter((write) => /patch Pod$|ConfigMap/.test(write));
+  expect(writes.slice(0, 2)).toEqual([expect.stringContaining('ConfigMap'), 'patch Pod']);
+  expect(await preparedPods(env)).toEqual([]);
+});
+
 test('the Pod that shares its PVC with the restore Pod can get only the node of that Pod', async () => {
   const { env, operator } = await inPlace();
   await passes(env, operator);
