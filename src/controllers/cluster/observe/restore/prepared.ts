@@ -23,9 +23,8 @@ export function splitPrepared(
   const names = new Set([...reads.claims, ...reads.pods].filter(isPrepared).map(nameOf));
   if (names.size === 0) return { prepared: [], others: reads };
   // The PVC that gets the restored data has no such label. It stays with its member, and so does the Service.
-  const withOwnClaim = new Set(
-    [...names].filter((name) => [findMemberClaim(reads, name) ?? []].flat().every(isPrepared)),
-  );
+  const ordinaryClaims = reads.claims.filter((claim) => !isPrepared(claim)).map(nameOf);
+  const withOwnClaim = new Set([...names].filter((name) => !ordinaryClaims.includes(name)));
   const find = <T extends KubeObject>(all: readonly T[], among: ReadonlySet<string>, name: string) =>
     all.find((each) => among.has(name) && nameOf(each) === name);
   const prepared = [...names].sort().map((name): PreparedMember => {

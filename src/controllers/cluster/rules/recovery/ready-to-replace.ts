@@ -11,7 +11,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { PodFacts } from '../../observed/pod.ts';
 import { kubectl } from '../shared/commands.ts';
-import { act, stalled, type Held, type RuleVerdict } from '../shared/rule.ts';
+import { act, stalled, withLowPriority, type Held, type RuleVerdict } from '../shared/rule.ts';
 import { explainStuckPods } from '../shared/terminating.ts';
 import { firstPodRefusal, isRoomNeeded, prepareFirstPodStep } from './prepared.ts';
 import { waitForData, type RestoreContext } from './restore.ts';
@@ -54,7 +54,7 @@ function waitForCreation(o: Observed, preparation: Preparation, waiting: Held): 
   if (isRoomNeeded(o) || isQuotaRefusal(refusal)) return undefined;
   if (refusal === undefined && !hasTimerLasted(o, podlessTimer(first), podCreationTimeoutMs)) return waiting;
   const message = `The operator creates the Pod of ${first.name}, and stops no old member before that.`;
-  return { ...act('RestoringSnapshot', message, [prepareFirstPodStep(o, preparation, undefined)]), yields: true };
+  return withLowPriority(act('RestoringSnapshot', message, [prepareFirstPodStep(o, preparation, undefined)]));
 }
 
 /** Without a quorum, a Pod that makes no progress does not hold the restore: it can need a disk slot or an address. */

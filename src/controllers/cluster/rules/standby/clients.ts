@@ -7,7 +7,7 @@ import { rfc3339 } from '../../../../values/time.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { standbyMembers } from '../../assess/standby/standby.ts';
 import { answeringSourcePods, isSafeToDelete } from '../../assess/standby/switch.ts';
-import type { ClusterName } from '../../desired/names.ts';
+import { type ClusterName, withoutClusterUID } from '../../desired/names.ts';
 import { memberSelector } from '../../desired/services.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { isEtcdClusterOwner, type SourcePod } from '../../observed/standby/source-objects.ts';
@@ -35,7 +35,7 @@ export const admitClients = (o: Observed): readonly Step[] =>
  * has another one, and no `standby` that could mend the selector.
  */
 export function movedSelector(cluster: ClusterName): Readonly<Record<string, string>> {
-  const { [labels.clusterUID]: _, ...lasting } = memberSelector(cluster);
+  const lasting = withoutClusterUID(memberSelector(cluster));
   return { ...lasting, [labels.role]: 'voter' };
 }
 
