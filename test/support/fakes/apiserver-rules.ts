@@ -148,10 +148,12 @@ function validateFinalizers(live: ObjectMeta, next: ObjectMeta): void {
 
 /** The immutable part of a Pod's spec. It includes `nodeName` once the scheduler has set that. */
 function fixedPodSpec({ spec = {} }: StoredObject, live: StoredObject): unknown {
-  const containers = Array.isArray(spec['containers']) ? spec['containers'] : [];
-  const withoutImages = containers.map((container) => (isObject(container) ? { ...container, image: '' } : container));
+  const withoutImages = (list: Json | undefined) =>
+    (Array.isArray(list) ? list : []).map((each) => (isObject(each) ? { ...each, image: '' } : each));
+  const containers = withoutImages(spec['containers']);
+  const initContainers = withoutImages(spec['initContainers']);
   const nodeName = live.spec?.['nodeName'] === undefined ? undefined : spec['nodeName'];
-  return { ...spec, nodeName, containers: withoutImages, tolerations: undefined, activeDeadlineSeconds: undefined };
+  return { ...spec, nodeName, containers, initContainers, tolerations: undefined, activeDeadlineSeconds: undefined };
 }
 
 /** The immutable part of a PVC's spec. It includes `volumeName` once the PVC is bound. */

@@ -87,7 +87,7 @@ function firstStart(options: StartOptions, raft: FakeRaft): ResolvedIdentity | {
   const peer = listed
     .filter(({ peerURL }) => peerURL !== options.peerURL)
     .flatMap(({ peerURL }) => [...raft.running.values()].filter((run) => run.peerURL === peerURL))
-    .find((run) => !raft.cut.has(run.host) && !raft.cut.has(options.host));
+    .find((run) => !raft.cut.has(run.host) && !raft.cut.has(options.host) && raft.canDial(options.host, run.host));
   return options.state === 'new' ? bootstrap(options, listed, peer) : join(options, listed, peer);
 }
 

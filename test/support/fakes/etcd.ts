@@ -30,6 +30,7 @@ import {
   revisionOf,
   votersOf,
   type CopyDisk,
+  type PeerNetwork,
 } from './raft.ts';
 
 /**
@@ -125,6 +126,8 @@ export class FakeEtcd implements Etcd {
   /** Silently drops all traffic to and from this host: a lost node, or a process that hangs. */
   readonly cutOff = (host: string): void => void this.#raft.cut.add(host);
   readonly reconnect = (host: string): void => void this.#raft.cut.delete(host);
+
+  readonly setPeerNetwork = (host: string, is: PeerNetwork): void => void this.#raft.peerNetworks.set(host, is);
 
   /** Blocks only clients, including the operator, as a NetworkPolicy might. Peers still reach the host. */
   readonly hide = (host: string): void => void this.#hidden.add(host);
@@ -307,7 +310,10 @@ export class FakeEtcd implements Etcd {
 
   async metrics(at: Endpoint): Promise<MemberMetrics> {
     const run = this.#process(at);
-    return metricsOf(run, this.#raft.connected(run));
+    return metricsOf(
+      run,
+      this.#raft.connected(run).filter(({ host }) => this.#raft.canDial(run.host, host)),
+    );
   }
 
   async enableDowngrade(at: Endpoint, version: string): Promise<void> {

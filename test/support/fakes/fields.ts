@@ -107,7 +107,7 @@ function mergeApplied(live: Json | undefined, applied: Json, field: string): Jso
 
 /**
  * Merges an applied list into the live one by its merge key, or replaces it if it has none. Applied elements come last,
- * in their applied order.
+ * in their applied order, but containers keep their places.
  */
 function mergeLists(live: readonly Json[], applied: Json[], field: string): Json[] {
   if (mergeKeyOf(field, applied) === undefined) return applied;
@@ -120,7 +120,9 @@ function mergeLists(live: readonly Json[], applied: Json[], field: string): Json
       '',
     ),
   );
-  return [...others, ...own];
+  const all = [...others, ...own];
+  const placeOf = (element: Json) => [...live, element].findIndex((other) => isSame(other, element));
+  return field === 'containers' ? all.toSorted((a, b) => placeOf(a) - placeOf(b)) : all;
 }
 
 /** Adds the path of each leaf field and keyed list element of an applied value to a set, to track field ownership. */

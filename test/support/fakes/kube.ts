@@ -16,7 +16,7 @@ import type {
 import { podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import { deepFreeze, jsonClone } from './fields.ts';
 import type { WatchSignal } from './watch-history.ts';
-import type { Propagation } from './apiserver-rules.ts';
+import { checkPreconditions, type Propagation } from './apiserver-rules.ts';
 import { FakeServer, type ServerOptions } from './server.ts';
 
 /** A kind of request to the Kubernetes API, as the fake client counts and fails them. */
@@ -278,7 +278,7 @@ function clientForManager(server: FakeServer, manager: string, pass: CallInterce
     delete: async (kind, at, uid, { graceSeconds, dryRun } = {}) =>
       through(call('delete', kind, at), () =>
         dryRun === true
-          ? void server.patch(kind, at, { dryRun, metadata: { uid } })
+          ? checkPreconditions(server.get(kind, at), { uid })
           : server.delete(kind, at, uid, 'Background', graceSeconds),
       ),
     log: async (at, container, lastLines) =>

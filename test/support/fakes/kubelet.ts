@@ -21,6 +21,7 @@ import type { FakeEtcd } from './etcd.ts';
 import { isFeederPod, runningFeederStatus } from './feeder-pod.ts';
 import { FakeImages, isImagePod, nodeOf } from './images.ts';
 import type { OtherClient } from './kube.ts';
+import { etcdWaitOf, terminationOf, timestamp, withDetails, type FaultOf, type PodFault } from './pod-faults.ts';
 import { FakeDisk } from './raft-log.ts';
 import type { CopyDisk } from './raft.ts';
 import { withResources, type ResizeBehavior } from './resize.ts';
@@ -50,6 +51,12 @@ export class FakeKubelet {
    * Label `zone` of each node, by name. A Pod gets no node where its selector asks for another than its volume is in.
    */
   zones: Readonly<Record<string, string>> = {};
+  /**
+   * What is wrong with each Pod. Once it is set, the kubelet also reports what a real one does: times, restart counts,
+   * other containers and readiness gates. And a container takes one sync to stop for a new image.
+   */
+  faultOf: FaultOf | undefined;
+  now: () => number = Date.now;
   readonly #kube: OtherClient;
   readonly #etcd: FakeEtcd;
   /** By volume; with storage in memory by the UID of the Pod. */
@@ -79,6 +86,7 @@ export class FakeKubelet {
     const fork = new FakeKubelet(kube, etcd);
     fork.nodes = this.nodes;
     fork.images = this.images.fork(kube);
+    fork.faultOf = this.faultOf;
     fork.zones = this.zones;
     fork.resizing = this.resizing;
     for (const [key, disk] of this.#disks) fork.#disks.set(key, copyDisk(disk));
@@ -174,7 +182,7 @@ export class FakeKubelet {
     if (isImagePod(pod)) return this.images.run(pod);
     const { name } = namespacedNameOf(pod);
     if (this.#broken.has(name) && this.#broken.get(name) === undefined) return;
-    if (pod.spec?.nodeName === undefined) return this.#schedule(pod);
+    if (pod.spec?.nodeName === undefined) return this.#scheduleUnlessFaulty(pod);
     const disk = await this.#mount(pod);
     if (disk !== undefined) await this.#run(pod, disk);
   }
@@ -204,6 +212,10 @@ export class FakeKubelet {
     if (!this.#broken.has(name)) this.#broken.set(name, this.#newMemberBlocker);
   }
 
+  #scheduleUnlessFaulty(pod: Pod): Promise<void> {
+    return this.faultOf?.(pod)?.kind === 'noNode' ? this.#markUnschedulable(pod, noNode) : this.#schedule(pod);
+  }
+
   async #schedule(pod: Pod): Promise<void> {
     const { name } = namespacedNameOf(pod);
     const hindrance = this.#broken.get(name);
@@ -223,20 +235,49 @@ export class FakeKubelet {
     const { name = '', uid = '' } = pod.metadata ?? {};
     const sandbox = this.#sandboxes.get(uid) ?? this.#create(name);
     this.#sandboxes.set(uid, sandbox);
-    this.#stopIfImageChanged(pod, sandbox);
-    const waiting = this.#broken.get(name);
-    if (waiting === undefined || 'unschedulable' in waiting) await this.#runContainer(pod, sandbox, disk);
-    else sandbox.state = { waiting };
+    const fault = this.faultOf?.(pod);
+    this.#applyFault(sandbox, fault);
+    if (!this.#stopsForImage(pod, sandbox)) await this.#runUnlessBlocked(pod, sandbox, disk, fault);
     const isReady = sandbox.state?.running !== undefined && !this.#probesFail.has(name);
-    const status = withResources(pod, statusOf(pod, sandbox, isReady), sandbox, this.resizing);
+    const brief = withResources(pod, statusOf(pod, sandbox, isReady), sandbox, this.resizing);
+    const status = this.faultOf === undefined ? brief : withDetails(pod, brief, { sandbox, fault, now: this.now() });
     await this.#kube.patch(podKind, namespacedNameOf(pod), patchOf({ status }), 'status');
   }
 
-  /** A Pod that was given another image: the container of the earlier one is ended first. */
-  #stopIfImageChanged(pod: Pod, sandbox: Sandbox): void {
-    if (sandbox.image === undefined || sandbox.image === imageOf(pod)) return;
+  async #runUnlessBlocked(pod: Pod, sandbox: Sandbox, disk: FakeDisk, fault: PodFault | undefined): Promise<void> {
+    const waiting = this.#broken.get(sandbox.name) ?? (sandbox.hasRun ? undefined : etcdWaitOf(pod, fault));
+    if (waiting === undefined || 'unschedulable' in waiting) await this.#runContainer(pod, sandbox, disk);
+    else sandbox.state = { waiting };
+  }
+
+  /** Lets a fault begin or end for a process that runs already. */
+  #applyFault(sandbox: Sandbox, fault: PodFault | undefined): void {
+    if (fault?.kind === 'exits') this.#etcd.stop(sandbox.ip);
+    const network = (fault && networkByFault[fault.kind]) ?? 'works';
+    if (network === (sandbox.network ?? 'works')) return;
+    sandbox.network = network;
+    sandbox.hangsAtStart = false;
+    this.#etcd.setPeerNetwork(sandbox.ip, network === 'silent' ? 'works' : network);
+    if (network === 'silent') this.#etcd.cutOff(sandbox.ip);
+    else this.#etcd.reconnect(sandbox.ip);
+  }
+
+  /** Ends the container of a Pod that was given another image. Answers whether that takes this sync. */
+  #stopsForImage(pod: Pod, sandbox: Sandbox): boolean {
+    if (sandbox.image === undefined || sandbox.image === imageOf(pod)) return false;
     this.#etcd.stop(sandbox.ip);
     sandbox.image = undefined;
+    sandbox.hangsAtStart = false;
+    if (this.faultOf === undefined || sandbox.state?.running === undefined) return false;
+    sandbox.state = this.#ended(pod, sandbox, terminatedState('', 0, 'Completed'));
+    return true;
+  }
+
+  /** Adds to the end of a container which one it was, and the time. */
+  #ended(pod: Pod, { started }: Sandbox, end: Sandbox['last']): Sandbox['last'] {
+    if (this.faultOf === undefined || end?.terminated === undefined) return end;
+    const containerID = `fake://${uidOf(pod)}-${String(started)}`;
+    return { terminated: { ...end.terminated, containerID, finishedAt: timestamp(this.now()) } };
   }
 
   async #markUnschedulable(pod: Pod, message: string): Promise<void> {
@@ -289,7 +330,9 @@ export class FakeKubelet {
   }
 
   async #end(pod: Pod): Promise<void> {
-    this.#etcd.stop(this.#sandboxes.get(uidOf(pod))?.ip ?? '');
+    const { etcdEndsAt, podEndsAt } = terminationOf(pod, this.faultOf?.(pod));
+    if (this.now() >= etcdEndsAt) this.#etcd.stop(this.#sandboxes.get(uidOf(pod))?.ip ?? '');
+    if (this.now() < podEndsAt) return;
     this.#sandboxes.delete(uidOf(pod));
     this.#kube.remove(podKind, namespacedNameOf(pod));
   }
@@ -326,7 +369,7 @@ export class FakeKubelet {
   }
 
   async #runContainer(pod: Pod, sandbox: Sandbox, disk: FakeDisk): Promise<void> {
-    if (this.#etcd.isRunning(sandbox.ip)) return;
+    if (this.#etcd.isRunning(sandbox.ip) || sandbox.hangsAtStart === true || this.#backsOff(pod, sandbox)) return;
     const touched = pod.metadata?.annotations?.[annotations.touched];
     if (!sandbox.hasRun && isAwaitingTicket(sandbox) && touched === sandbox.touched) return;
     sandbox.touched = touched;
@@ -339,17 +382,23 @@ export class FakeKubelet {
     this.#start(pod, sandbox, disk, ticket);
   }
 
+  /** A container that has crashed waits 10 s, and then twice as long each time, unless its fault has ended. */
+  #backsOff(pod: Pod, { state, started, startedAt = 0, image }: Sandbox): boolean {
+    if (this.faultOf?.(pod)?.kind !== 'exits' || state?.waiting?.reason !== 'CrashLoopBackOff') return false;
+    return image === imageOf(pod) && this.now() - startedAt < Math.min(300_000, started < 2 ? 0 : 2_500 * 2 ** started);
+  }
+
   #start(pod: Pod, sandbox: Sandbox, disk: FakeDisk, ticket: Readonly<Record<string, string>>): void {
     const exit = this.#etcd.exits.get(sandbox.ip);
     const crash = this.#crashes.get(sandbox.name);
     if (crash !== undefined) return enterCrashLoop(sandbox, crash);
-    if (sandbox.hasRun) sandbox.last = terminatedState(exit ?? 'killed');
-    const started = this.#etcd.start({
-      host: sandbox.ip,
-      disk,
-      ...startOptionsFromPod(pod),
-      ...startOptionsFromTicket(ticket),
-    });
+    if (sandbox.state?.terminated !== undefined) sandbox.last = sandbox.state;
+    else if (sandbox.hasRun) sandbox.last = this.#ended(pod, sandbox, terminatedState(exit ?? 'killed'));
+    const fault = this.faultOf?.(pod);
+    const options = { host: sandbox.ip, disk, ...startOptionsFromPod(pod), ...startOptionsFromTicket(ticket) };
+    const started = faultyStart(fault) ?? this.#etcd.start(options);
+    sandbox.hangsAtStart = fault?.kind === 'hangs';
+    sandbox.startedAt = this.now();
     sandbox.hasRun = true;
     sandbox.image = imageOf(pod);
     sandbox.started += 1;
@@ -358,6 +407,7 @@ export class FakeKubelet {
       return;
     }
     enterCrashLoop(sandbox, { message: started.exit });
+    sandbox.last = this.#ended(pod, sandbox, sandbox.last);
   }
 
   async #ticket(pod: Pod): Promise<Readonly<Record<string, string>> | undefined> {
@@ -367,10 +417,24 @@ export class FakeKubelet {
   }
 }
 
+const noNode = "0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector.";
+
+const networkByFault: Partial<Record<PodFault['kind'], Sandbox['network']>> = {
+  hangs: 'silent',
+  neverConnects: 'isolated',
+  cannotDial: 'cannotDial',
+};
+
+/** How a start goes that does not get as far as the data. */
+function faultyStart(fault: PodFault | undefined): ReturnType<FakeEtcd['start']> | undefined {
+  if (fault?.kind === 'exits') return { exit: fault.message ?? 'open /logs/etcd.log: no such file or directory' };
+  return fault?.kind === 'hangs' ? 'running' : undefined;
+}
+
 /**
  * Whether a member's container cannot start because its ticket, the ConfigMap with its bootstrap settings, is missing.
  */
-const isAwaitingTicket = ({ state }: Sandbox): boolean => state?.waiting?.reason === 'CreateContainerConfigError';
+const isAwaitingTicket = ({ state }: Sandbox): boolean => state?.waiting?.message?.startsWith('configmap ') === true;
 
 /** Wraps a spec or status in a patch for a Kubernetes object. */
 const patchOf = (fields: { readonly spec?: object; readonly status?: object | undefined }): KubeObject => ({

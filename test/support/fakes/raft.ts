@@ -22,6 +22,9 @@ export function createDiskCopier(): CopyDisk {
   };
 }
 
+/** The connections of a host to its peers. Clients reach it in each case. */
+export type PeerNetwork = 'works' | 'cannotDial' | 'isolated';
+
 /** The current members of a fake etcd cluster, and the IDs of the removed ones. */
 export interface Membership {
   readonly members: readonly MemberListEntry[];
@@ -83,6 +86,8 @@ export class FakeRaft {
    */
   announcementTicks = 0;
   cut = new Set<string>();
+  /** By host. Absent: it works. */
+  peerNetworks = new Map<string, PeerNetwork>();
   /** Entries that a host stays behind by. */
   lag = new Map<string, number>();
   /** How long the log was that each member last had. */
@@ -101,6 +106,7 @@ export class FakeRaft {
     for (const [host, run] of this.running) fork.running.set(host, { ...run, disk: copyDisk(run.disk) });
     fork.announcementTicks = this.announcementTicks;
     fork.cut = new Set(this.cut);
+    fork.peerNetworks = new Map(this.peerNetworks);
     fork.lag = new Map(this.lag);
     fork.persisted = new Map(this.persisted);
     fork.#connectedSince = new Map(this.#connectedSince);
@@ -140,6 +146,10 @@ export class FakeRaft {
     return this.connected(run).filter((other) => voters.has(other.memberID) && long(other)).length;
   }
 
+  canDial(from: string, to: string): boolean {
+    return (this.peerNetworks.get(from) ?? 'works') === 'works' && this.peerNetworks.get(to) !== 'isolated';
+  }
+
   leaderSeenBy(run: RunningMember): RunningMember | undefined {
     return this.connected(run).find((other) => other.leads && other.memberID === run.leader);
   }
@@ -160,6 +170,7 @@ export class FakeRaft {
     // Two members are connected if one of them finds the other: where it listens, http or https, and where it is listed
     // can differ.
     const finds = (from: RunningMember, to: RunningMember) =>
+      this.canDial(from.host, to.host) &&
       membershipOf(from).members.some(({ id, peerURLs }) => id === to.memberID && peerURLs.includes(to.peerURL));
     const other = [...this.running.values()].find(
       (each) =>

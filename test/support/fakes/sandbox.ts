@@ -4,6 +4,7 @@ import { withoutUndefined } from '../../../src/values/without-undefined.ts';
 import type { Resources } from '../../../src/controllers/cluster/desired/amounts.ts';
 import { inQuorumGate } from '../../../src/crd/labels.ts';
 import type { Pod, Raw } from '../../../src/kube/objects.ts';
+import type { PeerNetwork } from './raft.ts';
 
 /** The fake kubelet's runtime state for a member Pod: its IP, and its container's image, resources and state. */
 export interface Sandbox {
@@ -15,6 +16,12 @@ export interface Sandbox {
   /** What its container was started from, and how often one was started. */
   image?: string | undefined;
   started: number;
+  /** Of its last container; milliseconds since the epoch. */
+  startedAt?: number;
+  /** Its container runs, and etcd has got nowhere. */
+  hangsAtStart?: boolean;
+  /** What a fault has done to its network. */
+  network?: PeerNetwork | 'silent';
   /** What its cgroup has. */
   resources?: Resources;
   state: Raw<V1ContainerStatus>['state'];

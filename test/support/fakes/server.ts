@@ -4,6 +4,7 @@
 import { KubeError } from '../../../src/errors.ts';
 import type { Name, Patch, Scope, Subresource } from '../../../src/kube/kube.ts';
 import { disruptionBudgetKind, podKind, type KubeObject } from '../../../src/kube/objects.ts';
+import { admitsAll, type AdmissionPolicy } from './admission.ts';
 import { collectGarbage, type GarbageCollection } from './collector.ts';
 import { applyEviction } from './evictions.ts';
 import {
@@ -44,7 +45,11 @@ export interface ServerOptions {
   readonly now?: () => Date;
   /** What admission does to an object before it is stored: defaults, or a throw. */
   readonly admit?: (kind: AnyKind, object: StoredObject) => StoredObject;
+  /** Policies and webhooks of others. They see each create and update before the server validates it. */
+  readonly policy?: AdmissionPolicy;
 }
+
+type DryRun = Pick<Patch, 'dryRun'>;
 
 /** An object in the fake API server, with its kind and field managers. */
 interface Stored {
@@ -96,16 +101,14 @@ export class FakeServer {
     return { items, resourceVersion: String(this.history.version) };
   }
 
-  create(kind: AnyKind, object: KubeObject, { dryRun }: Pick<Patch, 'dryRun'> = {}): StoredObject {
-    const item = initializeObject(kind, object);
-    if (dryRun === true) return this.#admit(kind, item);
+  create(kind: AnyKind, object: KubeObject, { dryRun }: DryRun = {}): StoredObject {
+    const item = this.#policy({ object: initializeObject(kind, object) });
+    if (dryRun === true) return this.#refuseExisting(kind, this.#admit(kind, item));
     const { metadata } = item;
     this.#lastUid += 1;
     if (metadata.generateName) metadata.name ??= `${metadata.generateName}${generatedNameSuffix(this.#lastUid)}`;
     validateMetadata(kind, metadata);
-    if (this.#stored.has(keyOf(kind, nameOf(item)))) {
-      throw kubeRefusal('AlreadyExists', `${kind.plural} "${metadata.name}" already exists`);
-    }
+    this.#refuseExisting(kind, item);
     metadata.uid = `00000000-0000-4000-8000-${String(this.#lastUid).padStart(12, '0')}`;
     metadata.creationTimestamp = this.#timestamp(0);
     if (kind.kind === 'Service') allocateClusterIP(item, this.#items(), this.#lastUid);
@@ -113,21 +116,27 @@ export class FakeServer {
     return this.#store(kind, undefined, this.#admit(kind, item));
   }
 
+  #refuseExisting(kind: AnyKind, item: StoredObject): StoredObject {
+    if (!this.#stored.has(keyOf(kind, nameOf(item)))) return item;
+    throw kubeRefusal('AlreadyExists', `${kind.plural} "${item.metadata.name}" already exists`);
+  }
+
+  get #policy(): AdmissionPolicy {
+    return this.#options.policy ?? admitsAll;
+  }
+
   #admit(kind: AnyKind, item: StoredObject): StoredObject {
     return this.#options.admit?.(kind, item) ?? item;
   }
 
-  apply(kind: AnyKind, object: KubeObject, manager: string, subresource?: Subresource): StoredObject {
-    const metadata = object.metadata ?? {};
+  apply(kind: AnyKind, object: KubeObject, manager: string, subresource?: Subresource, how: DryRun = {}): StoredObject {
+    const metadata = { ...object.metadata };
     const fields = applicableFieldsOf(object, subresource);
     const at = nameOf({ ...object, metadata });
     const missing = !this.#stored.has(keyOf(kind, at));
     if (missing && subresource === undefined) {
       if (metadata.uid) throw kubeRefusal('Conflict', `${kind.plural} "${at.name}": uid mismatch: it does not exist`);
-      const created = this.create(kind, object);
-      this.#made.delete(created.metadata.uid ?? '');
-      applyFields({}, fields, this.#find(kind, at).owners, { manager: `${manager}/` });
-      return created;
+      return how.dryRun === true ? this.create(kind, object, how) : this.#createByApply(kind, object, manager);
     }
     const stored = this.#find(kind, at);
     // The status subresource of a custom resource looks at the resourceVersion only.
@@ -135,16 +144,24 @@ export class FakeServer {
     const owners = new Map(stored.owners);
     const by = { manager: `${manager}/${subresource ?? ''}`, made: this.#made.get(stored.item.metadata.uid ?? '') };
     const next = applyFields(deepFreeze(stored.item), fields, owners, by);
-    return this.#overwrite({ ...stored, owners }, deepFreeze(next), subresource);
+    return this.#overwrite({ ...stored, owners }, deepFreeze(next), subresource, how);
   }
 
-  patch(kind: AnyKind, at: Name, { expected, ...patch }: Patch, subresource?: Subresource): StoredObject {
+  #createByApply(kind: AnyKind, object: KubeObject, manager: string): StoredObject {
+    const created = this.create(kind, object);
+    this.#made.delete(created.metadata.uid ?? '');
+    const { owners } = this.#find(kind, nameOf(created));
+    applyFields({}, applicableFieldsOf(object, undefined), owners, { manager: `${manager}/` });
+    return created;
+  }
+
+  patch(kind: AnyKind, at: Name, { expected, dryRun, ...patch }: Patch, subresource?: Subresource): StoredObject {
     const stored = this.#find(kind, at);
     checkPreconditions(stored.item, patch.metadata ?? {});
     if (expected !== undefined && !jsonEquals(mergePatch(deepFreeze(stored.item), jsonClone(expected)), stored.item))
       throw new KubeError('Conflict', 'a field does not have the expected value');
-    if (patch.dryRun === true) return stored.item;
-    return this.#overwrite(stored, deepFreeze(mergePatch(deepFreeze(stored.item), jsonClone(patch))), subresource);
+    const next = deepFreeze(mergePatch(deepFreeze(stored.item), jsonClone(patch)));
+    return this.#overwrite(stored, next, subresource, { dryRun });
   }
 
   delete(kind: AnyKind, at: Name, uid: string, propagation: Propagation = 'Background', grace?: number): void {
@@ -231,13 +248,18 @@ export class FakeServer {
     }
   }
 
-  #overwrite(stored: Stored, next: StoredObject, subresource: Subresource | undefined): StoredObject {
-    if (subresource === 'resize') return this.#store(stored.kind, stored, resized(stored.item, next));
+  #overwrite(stored: Stored, asked: StoredObject, subresource: Subresource | undefined, how: DryRun): StoredObject {
+    const old = stored.item;
+    const next =
+      subresource === 'status' || isBinding(old, asked) ? asked : this.#policy({ object: asked, old, subresource });
+    if (subresource === 'resize')
+      return how.dryRun === true ? resized(old, next) : this.#store(stored.kind, stored, resized(old, next));
     // Most of what kubelets tell is nothing new.
     const result = jsonEquals(stored.item, next)
       ? stored.item
       : applyUpdate(stored.kind, stored.item, next, subresource);
     validateExpansion(stored.item, result, this.#expandable());
+    if (how.dryRun === true) return result;
     if (jsonEquals(stored.item, result)) {
       this.#stored.set(keyOf(stored.kind, nameOf(result)), stored);
       return result;
@@ -298,6 +320,10 @@ export class FakeServer {
     return new Date(now.getTime() + afterSeconds * 1000).toISOString().replace(/\.\d+Z$/, 'Z');
   }
 }
+
+/** Whether the write gives a Pod its node, or a PVC its volume. Policies are not meant for these writes. */
+const isBinding = (old: StoredObject, next: StoredObject): boolean =>
+  ['nodeName', 'volumeName'].some((field) => old.spec?.[field] === undefined && next.spec?.[field] !== undefined);
 
 /** Whether a StorageClass allows volume expansion. */
 const allowsGrowth = (item: StoredObject & { allowVolumeExpansion?: boolean }): boolean =>

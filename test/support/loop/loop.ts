@@ -11,6 +11,7 @@ import type { Kube } from '../../../src/kube/kube.ts';
 import type { EventContent } from '../../../src/kube/events.ts';
 import { disruptionBudgetKind, podKind, type KubeObject } from '../../../src/kube/objects.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
+import { admitsAll } from '../fakes/admission.ts';
 import { budgetStatusOf } from '../fakes/evictions.ts';
 import { FakeDriver } from '../fakes/driver.ts';
 import { FakeEtcd } from '../fakes/etcd.ts';
@@ -43,6 +44,8 @@ export class TestEnv {
   now = Date.parse('2026-01-01T00:00:00Z');
   /** What policies and webhooks of others do to a new object: changes, or a throw. */
   admit: NonNullable<ServerOptions['admit']> = (_, object) => object;
+  /** What they do at each create and update. */
+  policy = admitsAll;
   #written = 0;
   #version = '';
 
@@ -52,16 +55,19 @@ export class TestEnv {
     const options: ServerOptions = {
       now: () => new Date(this.now),
       admit: (kind, object) => (object.metadata.resourceVersion === undefined ? this.admit(kind, object) : object),
+      policy: (request) => this.policy(request),
     };
     this.kube = from?.kube.fork(options) ?? new FakeKube(options);
     this.etcd = from?.etcd.fork(copyDisk) ?? new FakeEtcd({ learnerTicks: 1, settleTicks: 1 });
     this.others = this.kube.asOther();
     this.kubelet = from?.kubelet.fork(this.others, this.etcd, copyDisk) ?? new FakeKubelet(this.others, this.etcd);
+    this.kubelet.now = () => this.now;
     this.driver = from?.driver.fork(this.others) ?? new FakeDriver(this.others);
     this.feeders = new FakeFeeders(this, from);
     if (from === undefined) return;
     this.now = from.now;
     this.admit = from.admit;
+    this.policy = from.policy;
     this.#written = from.#written;
     this.#version = from.#version;
   }
