@@ -1208,3 +1208,5 @@ test/unit/controllers/cluster/loop/load-balancer.test.ts:
 test/unit/controllers/cluster/rules/network/serving.test.ts:
   - the selector of a load balancer gets its label only after the Pods
   - the propagation delay holds back no repair
+test/unit/controllers/cluster/desired/no-proxy.test.ts:
+  - etcd reaches its peers and itself without a proxy

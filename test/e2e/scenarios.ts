@@ -63,6 +63,7 @@ import { plugin, releasedPlugin } from './plugin.ts';
 import { policies } from './policies.ts';
 import { agentsUnderPolicies } from './policies-agents.ts';
 import { powerCut } from './power-cut.ts';
+import { operatorBehindProxy, proxy } from './proxy.ts';
 import { quickstart, releaseFiles } from './quickstart.ts';
 import { quorumLost, quorumLostAmidUpgrade, quorumLostWithUsers } from './quorum-lost.ts';
 import { rebalanceAfterDrain, rebalanceAfterZoneOutage, zoneWarning } from './rebalance.ts';
@@ -146,6 +147,7 @@ export const scenarios: readonly Scenario[] = [
   peerIssuer,
   peerSecret,
   sidecars,
+  proxy,
   users,
   usersByHand,
   checkPerformance,
@@ -240,6 +242,7 @@ export const scenarios: readonly Scenario[] = [
   operatorFrozen,
   operatorSettings,
   wrongClock,
+  operatorBehindProxy,
   operatorUpgrade,
   upgradeWithAgents,
   ...upgradesFromOlderReleases,

@@ -70,6 +70,10 @@ export const warningReasons = {
     'The certificate of the members is not valid for the load balancer, the nodes or an advertised URL. Clients refuse it there.',
     'Add the address to `service.advertiseURLs` or `tls.client.extraNames`. If you provide the certificate, issue it with that address.',
   ),
+  NoProxyOverridden: warning(
+    'The container of etcd has a proxy, and lacks the `NO_PROXY` of the operator. Connections to peers and the JSON gateway can fail.',
+    'Let neither admission nor `valueFrom` in `pod.env` set `NO_PROXY`. Then restart the members, or delete their Pods if they have no quorum.',
+  ),
   TracingWithoutCA: warning(
     'The Secret in `etcd.tracing.caSecret` is missing, or has no CA. Members that start now try the collector without encryption.',
     'Put the CA into `ca.crt` of that Secret, as PEM. Then restart the members.',

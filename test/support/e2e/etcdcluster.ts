@@ -72,6 +72,7 @@ export interface ClusterSpecInput {
     readonly maxRequestSize?: string;
     readonly backendQuota?: string;
     readonly snapshotCount?: number;
+    readonly tracing?: { readonly endpoint: string };
     readonly extraArgs?: Readonly<Record<string, string>>;
   };
   readonly integrity?: { readonly checkInterval: string };

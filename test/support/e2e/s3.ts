@@ -67,7 +67,7 @@ export async function startS3({ api, namespace, local }: ScenarioRun, node?: str
 }
 
 /** An address for documentation, which no private range has. It exists only in the network of the local cluster. */
-const externalAddress = '203.0.113.10';
+export const externalAddress = '203.0.113.10';
 
 /** Starts an S3 server outside of Kubernetes, at the port of a cloud's store but without TLS. */
 export async function startExternalS3(run: ScenarioRun): Promise<Destination> {

@@ -15,6 +15,7 @@ import { addedVolumes, forbiddenSidecarSecrets, sidecarContainers } from './addi
 import { desiredContainer, imagesAnnotation, secretVolumes, dataVolumeName, type ContainerInput } from './container.ts';
 import { memberLabels, peersServiceName, type ClusterName, type Role } from './names.ts';
 import { withNamespaceGuard } from './namespace-guard.ts';
+import { withNoProxy } from './no-proxy.ts';
 import { preferredSpread, topologyKeys, withSelector } from './placement.ts';
 import { memberSelector } from './services.ts';
 import { tlsAnnotations, withTrialSecret, type Authorities, type PodTLS } from './tls.ts';
@@ -34,7 +35,7 @@ export function desiredPod(input: PodInput): Pod {
   const hashes = podHashesOf(spec, settings, version, tls);
   const own = { ...memberLabels(cluster, member), [labels.role]: role };
   const metadata = ownedObjectMetadata(cluster, member, own, userFieldsOfPod(cluster, spec));
-  const made = withNamespaceGuard(memberPodSpec(input), cluster.namespace);
+  const made = withNamespaceGuard(withNoProxy(memberPodSpec(input), cluster, spec), cluster.namespace);
   // A lost Pod comes back even while the spec is invalid.
   const sidecars = forbiddenSidecarSecrets(cluster.name, spec).length === 0 ? sidecarContainers(spec) : [];
   return {

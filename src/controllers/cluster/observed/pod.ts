@@ -9,6 +9,7 @@ import type { Role } from '../desired/names.ts';
 import { tlsOfPod, type PodTLS } from '../desired/tls.ts';
 import { containerFacts, hasEnded, containerStateByName, type ContainerFacts, startProgressOf } from './container.ts';
 import { unreservedMetadata, orphanFacts } from './metadata.ts';
+import { proxyExceptionsOf } from './proxy.ts';
 import { resourceFacts, type ResourceFacts } from './resources.ts';
 import { sidecarFacts, type SidecarFacts } from './sidecars.ts';
 
@@ -41,6 +42,8 @@ export interface PodFacts {
   readonly authToken?: string;
   /** Which of `snapshot-count` and `max-wals` the Pod has as arguments. Absent: none. */
   readonly walFlags?: readonly string[];
+  /** The entries of NO_PROXY. Absent: etcd has no proxy. */
+  readonly proxyExceptions?: readonly string[];
   readonly inQuorum: boolean;
   /** When the operator closed the readiness gate for a defragmentation; milliseconds since the epoch. */
   readonly withdrawnAt?: number;
@@ -113,6 +116,7 @@ export function podFacts(pod: Pod): PodFacts {
     container: containerFacts(pod),
     sidecars: sidecarFacts(pod),
     resources: resourceFacts(pod),
+    proxyExceptions: proxyExceptionsOf(pod),
     ...operatorMetadataFacts(pod),
     ...clientAuthFacts(pod),
     ...storageFacts(pod),

@@ -25,6 +25,7 @@ import { formerTenantsWarning } from '../rules/auth/tenants.ts';
 import { degradedMemberWarnings, slowClusterWarning } from '../rules/degraded/degraded.report.ts';
 import { addressWarnings } from '../rules/network/addresses.report.ts';
 import { policyWarnings } from '../rules/network/network-policy.ts';
+import { proxyWarning } from '../rules/network/proxy.report.ts';
 import { crashWarning } from '../rules/outages/crashes.report.ts';
 import {
   backupVolumeWarning,
@@ -41,6 +42,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   noClientServiceWarning,
   startedEmptyWarning,
   clockSkewWarning,
+  proxyWarning,
   walWarning,
   degradedMemberWarnings,
   slowClusterWarning,

@@ -149,6 +149,10 @@ spec:
               divisor: 1Mi
         - name: GOMEMLIMIT
           value: $(MEMORY_LIMIT_MIB)000000
+        - name: NO_PROXY
+          value: '*'
+        - name: no_proxy
+          value: '*'
         - name: ETCD_OPERATOR_POD_NAMESPACE
           valueFrom:
             fieldRef:

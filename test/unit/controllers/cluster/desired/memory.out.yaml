@@ -111,6 +111,10 @@ spec:
               divisor: 1Mi
         - name: GOMEMLIMIT
           value: '966367641'
+        - name: NO_PROXY
+          value: '*'
+        - name: no_proxy
+          value: '*'
         - name: ETCD_OPERATOR_POD_NAMESPACE
           valueFrom:
             fieldRef:
