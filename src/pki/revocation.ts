@@ -4,6 +4,9 @@ import { encodeDER, parseDER, derChildrenOf, type DERElement } from './der.ts';
 import { parseCertificateFields } from './fields.ts';
 import { decodePEMText, readCertificates } from './files.ts';
 
+/** Members get the list in the Secret with their certificate, its key and the CAs, and a Secret holds 1 MiB. */
+export const maxRevocationListBytes = 1000 * 1024;
+
 /** Merges all CRLs of a file into one in DER. Undefined if some version of etcd could not read one of them. */
 export async function readRevocationLists(file: Buffer): Promise<Buffer | undefined> {
   const [, ...blocks] = decodePEMText(file).split('-----BEGIN X509 CRL-----');
@@ -22,8 +25,9 @@ async function isReadableCRL(list: Buffer): Promise<boolean> {
   // The library is large, so it is loaded at the first use.
   const { X509Crl } = await import('./x509.ts');
   try {
-    // The format counts from 0.
-    return parseDER(list).length === 1 && Number(new X509Crl(list).version) === 1;
+    // The library refuses a long list, so it gets none of the entries. The format counts its versions from 0.
+    const isVersion2 = parseDER(list).length === 1 && Number(new X509Crl(withEntries(list, [])).version) === 1;
+    return isVersion2 && hasOnly(crlFieldsOf(list).find(isEntries), isWellFormedEntry);
   } catch {
     return false;
   }
@@ -69,17 +73,46 @@ const sequenceOf = (parts: readonly DERElement[]): DERElement => ({
 });
 
 /**
- * Adds the entries of the other lists to the first. Its signature then no longer fits, but etcd looks only at serial
- * numbers: test/contract/etcd/etcd-tls.test.ts shows that.
+ * The list with other entries. Its signature then no longer fits, but etcd looks only at serial numbers:
+ * test/contract/etcd/etcd-tls.test.ts shows that.
  */
-function mergeRevocationLists(list: Buffer, others: readonly Buffer[]): Buffer {
-  const more = others.flatMap(revokedEntriesOf);
-  if (more.length === 0) return list;
+function withEntries(list: Buffer, entries: readonly DERElement[]): Buffer {
   const fields = crlFieldsOf(list);
   const signed = sequenceOf([
     ...fields.filter((field, index) => !isEntries(field, index) && !isExtensions(field)),
-    sequenceOf([...revokedEntriesOf(list), ...more]),
+    ...(entries.length === 0 ? [] : [sequenceOf(entries)]),
     ...fields.filter(isExtensions),
   ]);
   return encodeDER(sequenceOf([signed, ...derChildrenOf(parseDER(list)[0]).slice(1)]));
+}
+
+/** Joins lists. If the result is too large, its entries lose their extensions, such as the reason. */
+function mergeRevocationLists(list: Buffer, others: readonly Buffer[]): Buffer {
+  const entries = [list, ...others].flatMap(revokedEntriesOf);
+  const merged = others.some((each) => revokedEntriesOf(each).length > 0) ? withEntries(list, entries) : list;
+  if (merged.length <= maxRevocationListBytes) return merged;
+  return withEntries(
+    list,
+    entries.map((entry) => sequenceOf(derChildrenOf(entry).slice(0, 2))),
+  );
+}
+
+/** Whether an entry has a serial number, a UTCTime or GeneralizedTime, and at most a list of extensions. */
+function isWellFormedEntry(entry: DERElement): boolean {
+  const [, time, extensions] = derChildrenOf(entry);
+  if (time === undefined || !/^48,2,2[34](,48)?$/.test(tagsOf(entry))) return false;
+  const format = time.tag === 0x17 ? /^\d{10}(\d\d)?(Z|[+-]\d{4})$/ : /^\d{14}(Z|[+-]\d{4})$/;
+  return format.test(time.content.toString('latin1')) && hasOnly(extensions, isExtension);
+}
+
+/** An identifier, perhaps a flag, and a string of bytes. */
+const isExtension = (element: DERElement): boolean => /^48,6,(1,)?4$/.test(tagsOf(element));
+
+/** The tags of an element and of its children, in decimal. */
+const tagsOf = (element: DERElement): string => [element, ...derChildrenOf(element)].map(({ tag }) => tag).join();
+
+/** Whether an optional list can be parsed, and all its items pass the check. */
+function hasOnly(list: DERElement | undefined, isGood: (item: DERElement) => boolean): boolean {
+  const items = derChildrenOf(list);
+  return items.length === 0 ? (list?.content.length ?? 0) === 0 : items.every(isGood);
 }

@@ -9,7 +9,7 @@ import { secretKind, type Pod, type Secret } from '../../kube/objects.ts';
 import { splitPEMCertificates, certificateFacts, isValidForHost } from '../../pki/certificate.ts';
 import { unsupportedFormatProblem, pemAsGiven } from '../../pki/files.ts';
 import { isRenewalOverdue } from '../../pki/renewal.ts';
-import { readRevocationLists } from '../../pki/revocation.ts';
+import { maxRevocationListBytes, readRevocationLists } from '../../pki/revocation.ts';
 import {
   secretFieldText,
   encodeSecretData,
@@ -247,9 +247,13 @@ export async function readRevocationListSecret(
   if (reference === undefined) return { problems: [] };
   const { name, key } = reference;
   const list = await readRevocationLists(secretFieldBytes((await read(name))?.data, key));
-  return list === undefined
-    ? { problems: [`Secret ${name} has no revocation list in ${key} that etcd can read (X.509 CRL, version 2).`] }
-    : { revocationList: list.toString('base64'), problems: [] };
+  if (list === undefined)
+    return { problems: [`Secret ${name} has no revocation list in ${key} that etcd can read (X.509 CRL, version 2).`] };
+  if (list.length <= maxRevocationListBytes) return { revocationList: list.toString('base64'), problems: [] };
+  const limit = `${String(maxRevocationListBytes / 1024)} KiB`;
+  return {
+    problems: [`The revocation list in Secret ${name} is larger than ${limit}. Remove expired certificates from it.`],
+  };
 }
 
 /** The fields of an observation for a certificate and a revocation list that others provide. */

@@ -1,7 +1,7 @@
 // Revocation lists as etcd and people write them.
 import { X509Certificate } from 'node:crypto';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
-import { parseDER, derChildrenOf } from '../../../src/pki/der.ts';
+import { encodeDER, parseDER, derChildrenOf, type DERElement } from '../../../src/pki/der.ts';
 import { issueAuthority, issueRevocationList } from '../../../src/pki/issue.ts';
 
 /** Issues an empty certificate revocation list (CRL) of this CA, in DER. Throws if there is no CA. */
@@ -38,3 +38,24 @@ export const revokedSerialsIn = (list: Buffer | undefined): readonly (string | u
   derChildrenOf(derChildrenOf(derChildrenOf(parseDER(list)[0])[0])[4]).map((entry) =>
     derChildrenOf(entry)[0]?.content.toString('hex'),
   );
+
+const sequenceOf = (...parts: readonly (DERElement | readonly DERElement[])[]): DERElement => ({
+  tag: 0x30,
+  content: Buffer.concat(parts.flat().map(encodeDER)),
+});
+
+/** The extension with the reason keyCompromise. */
+const reasonCode = parseDER(Buffer.from('300c300a0603551d1504030a0101', 'hex'));
+
+/** Appends entries to a DER list that has some. Their serial numbers have 16 bytes, as those of a company's CA. */
+export function withMoreEntries(list: Buffer, count: number, { hasReasons = true } = {}): Buffer {
+  const [signed, ...signature] = derChildrenOf(parseDER(list)[0]);
+  const fields = derChildrenOf(signed);
+  const at = fields.findIndex(({ tag }, index) => index > 2 && tag === 0x30);
+  const time = { tag: 0x17, content: Buffer.from('260101000000Z') };
+  const more = Array.from({ length: count }, (_, n) => {
+    const serial = { tag: 0x02, content: Buffer.from(`7f${n.toString(16).padStart(30, '0')}`, 'hex') };
+    return sequenceOf(serial, time, hasReasons ? reasonCode : []);
+  });
+  return encodeDER(sequenceOf(sequenceOf(fields.with(at, sequenceOf(derChildrenOf(fields[at]), more))), signature));
+}
