@@ -85,6 +85,10 @@ test/unit/controllers/certificates/reconcile.test.ts:
   - a CA expires only by both clocks
   - a renewal never replaces a certificate by one that is not valid yet
   - a CA that is not valid yet never becomes the issuer
+  - a CA counts as lost only if it is invalid by both clocks
+  - a requested rotation replaces a CA whose creation is dated in the future
+test/unit/controllers/certificates/invalid-ca.test.ts:
+  - a CA that is not valid counts as lost
   - a CA that begins early still answers the request for a rotation
 test/unit/controllers/certificates/peer-issuer.test.ts:
   - members that trust another issuer refuse the certificate of another cluster

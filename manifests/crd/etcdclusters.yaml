@@ -3863,6 +3863,10 @@ spec:
                   type: string
                   format: date-time
                   description: When the first certificate or CA expires. The operator renews each one before that.
+                certificateRenewalDeadline:
+                  type: string
+                  format: date-time
+                  description: If this time has passed, the renewal of a certificate or CA has failed, and it expires soon.
                 step:
                   description: The write that the operator makes now. After a restart of the operator it is finished first.
                   type: object

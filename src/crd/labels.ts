@@ -81,6 +81,8 @@ export const annotations = {
   peerTrust: `${group}/peer-trust`,
   /** On the ConfigMap with the CAs: when the first certificate expires. */
   certificatesEnd: `${group}/certificates-end`,
+  /** On the same ConfigMap: from when the renewal of a certificate is overdue. */
+  certificatesOverdue: `${group}/certificates-overdue`,
   /**
    * On the ConfigMap with the CAs: the names in the server certificate, if clients can have other addresses than those
    * of the Services.

@@ -2,12 +2,12 @@
 // the former one. Pure.
 // Danger avoided: members whose certificates come from a CA that other members do not trust. They refuse each other.
 import type { CertificateFacts } from './certificate.ts';
-import { laterTime, earlierTime, type ClockReading } from '../values/time.ts';
+import { laterTime, earlierTime, isInFuture, type ClockReading } from '../values/time.ts';
 import type { Lifetime } from './issue.ts';
 
 /** The CAs of one side of a cluster: of its peers, or of its clients. */
 export interface CAState {
-  /** Issues certificates. Absent until the first CA is trusted, and after its key was lost. */
+  /** Issues certificates. Absent until the first CA is trusted, after its key was lost, and if it is not valid. */
   readonly issuer?: CertificateFacts;
   /** Issues certificates as soon as every member trusts it. */
   readonly next?: CertificateFacts;
@@ -52,6 +52,16 @@ const yearMs = 365 * 24 * 3_600_000;
 export const caLifetimeMs = 10 * yearMs;
 /** How long before its expiry the operator renews a CA. */
 const caRenewBeforeMs = 2 * yearMs;
+
+/** Whether the operator has created this CA, and no person has supplied it. */
+export const isOwnCA = ({ subject }: CertificateFacts): boolean => / (peer|client) CA [\da-f]{8}$/.test(subject);
+
+/**
+ * Whether no certificate of this CA works, by either clock. One of the operator is not valid yet if all clocks were
+ * ahead when it was created. A supplied one was valid when it was accepted, so then the clocks are behind now.
+ */
+export const isInvalidCA = (ca: CertificateFacts, clock: ClockReading): boolean =>
+  ca.endsAt <= earlierTime(clock) || (isOwnCA(ca) && isInFuture(ca.startsAt, laterTime(clock)));
 
 /** The next step of the CA rotation. Undefined: the CAs stay. */
 export function nextCARotationStep(authority: CAState, inputs: CARotationInputs): CARotationStep | undefined {

@@ -178,6 +178,12 @@ const clusterMetrics: readonly ClusterMetric[] = [
     of: ({ certificateExpiryTime }) => timestampSeries(certificateExpiryTime),
   },
   {
+    name: 'certificate_renewal_deadline_timestamp_seconds',
+    help: 'From when the renewal of a certificate or CA of the cluster is overdue. Absent without TLS.',
+    labels: [],
+    of: ({ certificateRenewalDeadline }) => timestampSeries(certificateRenewalDeadline),
+  },
+  {
     name: 'standby',
     help: 'Always 1. The phase of a cluster with spec.standby, as in status.standby.',
     labels: ['phase'],

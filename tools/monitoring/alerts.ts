@@ -199,9 +199,6 @@ const changeAlerts: readonly Alert[] = [
   },
 ];
 
-/** The seconds of a day, as a PromQL expression. */
-const secondsPerDay = '24 * 3600';
-
 /** The alerts about database size, backups, restore tests and certificate expiry. */
 const dataAlerts: readonly Alert[] = [
   {
@@ -294,13 +291,13 @@ const dataAlerts: readonly Alert[] = [
   {
     name: 'EtcdCertificateEndsSoon',
     severity: 'warning',
-    // Certificates with a short life are always near their end. But they change each week.
-    expr: `${clusterMetric('certificate_expiry_timestamp_seconds')} - time() < 7 * ${secondsPerDay}
-  and ${clusterMetric('certificate_expiry_timestamp_seconds')} == ${clusterMetric('certificate_expiry_timestamp_seconds offset 7d')}`,
-    for: '1h',
+    expr: `${clusterMetric('certificate_expiry_timestamp_seconds')} - time()
+  and ${clusterMetric('certificate_renewal_deadline_timestamp_seconds')} < time()`,
+    for: '5m',
     summary: `A certificate of etcd cluster ${clusterLabel} expires in {{ $value | humanizeDuration }}`,
-    meaning: 'The operator should have renewed this certificate long ago.',
-    impact: 'When the certificate expires, members and clients lose their connections.',
+    meaning: 'The renewal of a certificate is overdue.',
+    impact:
+      'When the certificate expires, members and clients lose their connections. That is a week after the alert begins, and sooner for [short lifetimes](tls-reference.md#times).',
     diagnosis: `${operatorLogCommand} says why the operator cannot renew the certificate.`,
     mitigation: 'Give the operator access to Secrets, or fix the issuer of cert-manager. See [TLS](tls.md).',
   },

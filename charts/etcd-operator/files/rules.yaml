@@ -193,14 +193,14 @@ groups:
           runbook_url: docs/alerts.md#etcdhistorytrialfailed
       - alert: EtcdCertificateEndsSoon
         expr: |-
-          max by (namespace, name) (etcd_operator_cluster_certificate_expiry_timestamp_seconds) - time() < 7 * 24 * 3600
-            and max by (namespace, name) (etcd_operator_cluster_certificate_expiry_timestamp_seconds) == max by (namespace, name) (etcd_operator_cluster_certificate_expiry_timestamp_seconds offset 7d)
-        for: 1h
+          max by (namespace, name) (etcd_operator_cluster_certificate_expiry_timestamp_seconds) - time()
+            and max by (namespace, name) (etcd_operator_cluster_certificate_renewal_deadline_timestamp_seconds) < time()
+        for: 5m
         labels:
           severity: warning
         annotations:
           summary: A certificate of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} expires in {{ $value | humanizeDuration }}
-          description: When the certificate expires, members and clients lose their connections. `kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1` says why the operator cannot renew the certificate.
+          description: When the certificate expires, members and clients lose their connections. That is a week after the alert begins, and sooner for [short lifetimes](tls-reference.md#times). `kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1` says why the operator cannot renew the certificate.
           runbook_url: docs/alerts.md#etcdcertificateendssoon
       - alert: EtcdUserNotReady
         expr: max by (namespace, name) (etcd_operator_user_ready) == 0

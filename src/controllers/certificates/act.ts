@@ -9,7 +9,7 @@ import { tlsNames } from '../../crd/tls-names.ts';
 import { Bug } from '../../errors.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMapKind, secretKind, type ConfigMap, type Secret } from '../../kube/objects.ts';
-import { lifetimeOf, caLifetimeMs, isCAExpiring } from '../../pki/authority.ts';
+import { lifetimeOf, caLifetimeMs, isCAExpiring, isInvalidCA, isOwnCA } from '../../pki/authority.ts';
 import { firstCertificateOf, splitPEMCertificates, certificateFacts, type KeyPair } from '../../pki/certificate.ts';
 import {
   secretFieldText,
@@ -20,10 +20,10 @@ import {
 } from '../../pki/secret-data.ts';
 import { issueAuthority, issueLeaf } from '../../pki/issue.ts';
 import { readSuppliedAuthority } from '../../pki/supplied-authority.ts';
-import { earlierTime, rfc3339 } from '../../values/time.ts';
+import { earlierTime, rfc3339, type ClockReading } from '../../values/time.ts';
 import type { ObservedWithKeys } from './observe.ts';
 import { certManagerCertificateKind, desiredCertificateSpec } from './cert-manager.ts';
-import { certificateDurationMs } from './assess.ts';
+import { certificateDurationMs, hasValidCA } from './assess.ts';
 import type { CertificateStep, NextPairStep } from './plan.ts';
 import {
   trustConfigMapData,
@@ -91,7 +91,7 @@ async function changeAuthority(
   if (secret === undefined) throw new Bug(`no Secret of the ${side} CA for the step ${step}`);
   if (step === 'Forget') return writeAuthority(kube, seen, side, { 'former.crt': '' });
   return writeAuthority(kube, seen, side, promoteNextAuthority(secret), {
-    [annotations.formerUntil]: formerAuthorityDeadline(seen),
+    [annotations.formerUntil]: formerAuthorityDeadline(seen, side),
   });
 }
 
@@ -123,9 +123,15 @@ async function suppliedAuthorityOf(
     const why = isCAExpiring(issuer, o.now) ? 'it expires within two years' : 'an EtcdOperation asks for another CA';
     return issuer.digest === metadata?.annotations?.[annotations.suppliedCA] ? { why } : {};
   }
-  if (secretFieldText(data, 'tls.crt') === '') return {};
+  if (!canBeSupplied(secretFieldText(data, 'tls.crt'), o)) return {};
   const names = wantedLeaves(o.cluster, o.domain).flatMap((leaf) => (leaf.side === side ? leaf.names : []));
   return readSuppliedAuthority(tlsFilesOf(data), names, o.now);
+}
+
+/** Whether this text can come from a person. A CA of the operator that is not valid is replaced without a warning. */
+function canBeSupplied(certificate: string, clock: ClockReading): boolean {
+  const facts = certificateFacts(certificate);
+  return facts === undefined ? certificate !== '' : !(isOwnCA(facts) && isInvalidCA(facts, clock));
 }
 
 /** Empty `tls.crt` and `tls.key` entries. Kubernetes demands these fields in a TLS Secret. */
@@ -151,10 +157,8 @@ function promoteNextAuthority(secret: Secret): Record<string, string> {
  * Until when the former CA stays trusted: until all its certificates have expired. A person who asks for another CA
  * does not want to wait for that.
  */
-const formerAuthorityDeadline = ({ observed }: ObservedWithKeys): string =>
-  rfc3339(
-    observed.rotationAskedAt === undefined ? observed.now + certificateDurationMs(observed) : earlierTime(observed),
-  );
+const formerAuthorityDeadline = ({ observed: o }: ObservedWithKeys, side: TlsSide): string =>
+  rfc3339(o.rotationAskedAt === undefined && hasValidCA(o, side) ? o.now + certificateDurationMs(o) : earlierTime(o));
 
 /** Writes a newly issued or copied certificate and its key into a leaf's Secret. */
 async function writeNextPair(kube: Kube, seen: ObservedWithKeys, step: NextPairStep): Promise<void> {
@@ -250,9 +254,10 @@ function publishTrustBundle(
 ): Promise<unknown> {
   const { trust } = seen.stored;
   const owned = clusterOwnedMetadata(seen, tlsNames(seen.observed.cluster.metadata?.name ?? '').trust);
-  const { endsAt, trustingSince, users, notice } = published;
+  const { endsAt, overdueAt, trustingSince, users, notice } = published;
   const notes = {
     ...(endsAt === undefined ? {} : { [annotations.certificatesEnd]: endsAt }),
+    ...(overdueAt === undefined ? {} : { [annotations.certificatesOverdue]: overdueAt }),
     ...(trustingSince === undefined ? {} : { [annotations.trustingSince]: trustingSince }),
     [annotations.serverNames]: published.serverNames ?? '',
     [annotations.peerTrust]: serializePeerTrust(published.peerTrust),

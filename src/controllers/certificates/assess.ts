@@ -1,15 +1,27 @@
 // Questions about an observation that both the plan and the deadlines for applications ask. Pure.
 import { specDefaults } from '../../crd/gen/defaults.ts';
-import { caLifetimeMs, certificateBackdateMs } from '../../pki/authority.ts';
+import { caLifetimeMs, certificateBackdateMs, isInvalidCA, isOwnCA } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
 import { isRenewalOverdue } from '../../pki/renewal.ts';
 import { durationMs } from '../../values/duration.ts';
+import { isInFuture, type ClockReading } from '../../values/time.ts';
 import type { ObservedCertificates, ObservedLeaf } from './observed.ts';
-import type { DesiredLeafSecret } from './wanted.ts';
+import type { DesiredLeafSecret, TlsSide } from './wanted.ts';
 
-/** When a CA was created. One of the operator begins earlier while the clocks disagree, so its end tells. */
-export const createdAt = ({ subject, startsAt, endsAt }: CertificateFacts): number =>
-  Math.max(startsAt + certificateBackdateMs, / (peer|client) CA [\da-f]{8}$/.test(subject) ? endsAt - caLifetimeMs : 0);
+/**
+ * When a CA was created. One of the operator begins earlier while the clocks disagree, so its end tells, unless the API
+ * server's clock has been set back since.
+ */
+export function createdAt({ now }: ClockReading, ca: CertificateFacts): number {
+  const byEnd = ca.endsAt - caLifetimeMs;
+  return Math.max(ca.startsAt + certificateBackdateMs, isOwnCA(ca) && !isInFuture(byEnd, now) ? byEnd : 0);
+}
+
+/** Whether a certificate of the current CA or of a former one can still work. If not, a change locks nobody out. */
+export function hasValidCA(o: ObservedCertificates, side: TlsSide): boolean {
+  const { issuer, former } = o.authorities[side];
+  return issuer !== undefined || former.some((ca) => !isInvalidCA(ca, o));
+}
 
 /** Whether this is the server certificate, and cert-manager or the user provides it. */
 export const isExternallyIssued = (

@@ -39,7 +39,7 @@ export const isRotationStepHeld = (
 export function switchDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const { issuer, next } = o.authorities.client;
   if (issuer === undefined || next === undefined || isExternallyIssued(o, { name: 'server' })) return undefined;
-  return { file: 'ca.crt', dueAt: createdAt(next) + distributionMs(o), holdLimit: lastSafeIssuance(o) };
+  return { file: 'ca.crt', dueAt: createdAt(o, next) + distributionMs(o), holdLimit: lastSafeIssuance(o) };
 }
 
 /**
@@ -95,7 +95,7 @@ export function forgetDeadline(o: ObservedCertificates): ReloadDeadline | undefi
  */
 function formerTrustEnd(o: ObservedCertificates): number {
   const { issuer, next, formerUntil = 0 } = o.authorities.client;
-  return issuer === undefined && next !== undefined ? createdAt(next) + distributionMs(o) : formerUntil;
+  return issuer === undefined && next !== undefined ? createdAt(o, next) + distributionMs(o) : formerUntil;
 }
 
 /** The last time at which a new certificate outlives no CA that is in use. */

@@ -15,7 +15,7 @@ import { claimKind, podKind, type KubeObject, type Pod } from '../../kube/object
 import type { CAState } from '../../pki/authority.ts';
 import { splitPEMCertificates, parseCertificateBundle } from '../../pki/certificate.ts';
 import { caBundleOf } from '../../pki/secret-data.ts';
-import { parseTimeMs } from '../../values/time.ts';
+import { parseTimeMs, type ClockReading } from '../../values/time.ts';
 import { readClock, type WallClock } from '../../kube/operator-clock.ts';
 import { objectKeyOf } from '../runtime/loop.ts';
 import type { UserScopes } from '../shared/cluster-users.ts';
@@ -127,10 +127,11 @@ async function readAll(
   const rest = { leaves, lost, issued: given.issued, request, trial, members: podsWithClientTls(pods) };
   const stored = { ...all.stored, ...rest, peer: peers.stored };
   const leavesSeen = observeLeaves(cluster, leaves);
-  const seen = observeAuthorities(authorities, { published, pods, leaves: leavesSeen, given });
+  const clock = readClock(sources);
+  const seen = observeAuthorities(authorities, { published, pods, leaves: leavesSeen, given }, clock);
   const names = { cluster, domain, namesInUse: stillAdvertised(pods, leavesSeen.server?.certificate?.names) };
   const observed: ObservedCertificates = {
-    ...readClock(sources),
+    ...clock,
     ...names,
     authorities: seen,
     leaves: leavesSeen,
@@ -168,9 +169,10 @@ function readObjects(sources: CertificateSources, cluster: EtcdCluster, at: Requ
 /** The state of the peer CA and of the client CA, from their Secrets. */
 function observeAuthorities(
   authorities: StoredCertificates['authorities'],
-  usage: Parameters<typeof authoritiesInUse>[1],
+  usage: AuthorityContext,
+  clock: ClockReading,
 ): ObservedCertificates['authorities'] {
-  const observeSide = (side: TlsSide) => observeAuthority(authorities[side], authoritiesInUse(side, usage));
+  const observeSide = (side: TlsSide) => observeAuthority(authorities[side], authoritiesInUse(side, usage), clock);
   return { peer: observeSide('peer'), client: observeSide('client') };
 }
 

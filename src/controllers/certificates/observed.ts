@@ -160,6 +160,8 @@ export interface PublishedTrust {
   /** The names in the server certificate, with commas. Absent while clients have only the addresses of the Services. */
   readonly serverNames?: string;
   readonly endsAt: string | undefined;
+  /** From then on, a renewal is overdue. */
+  readonly overdueAt?: string;
   /** When the oldest CA that members trust was created. */
   readonly trustingSince: string | undefined;
   /** Users of etcd that have a certificate, or are about to get one. Sorted. */

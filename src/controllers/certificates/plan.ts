@@ -14,7 +14,7 @@ import { renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
 import { secretPropagationMs } from '../../values/platform-times.ts';
 import { timeSince, earlierTime, rfc3339 } from '../../values/time.ts';
-import { createdAt, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
+import { createdAt, hasValidCA, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
 import {
   copyDeadline,
   distributionMs,
@@ -23,6 +23,7 @@ import {
   reissueDeadline,
   switchDeadline,
 } from './deadlines.ts';
+import { expiryTimesOf } from './expiry.ts';
 import { refusedCAOf, rotationNoticeOf } from './notice.ts';
 import type { ObservedLeaf, ObservedCertificates, PublishedTrust } from './observed.ts';
 import {
@@ -140,8 +141,8 @@ const isSwitchHeld = (o: ObservedCertificates, { issuer }: CAState): boolean =>
   issuer !== undefined && isRotationStepHeld(o, switchDeadline(o));
 
 /** Whether a RotateCertificates operation is newer than the CA that issues now. */
-const isRotationRequested = ({ rotationAskedAt = 0 }: ObservedCertificates, { issuer }: CAState): boolean =>
-  issuer !== undefined && createdAt(issuer) < rotationAskedAt;
+const isRotationRequested = (o: ObservedCertificates, { issuer }: CAState): boolean =>
+  issuer !== undefined && createdAt(o, issuer) < (o.rotationAskedAt ?? 0);
 
 /**
  * Whether applications have had time to load the next CA, which they get in the Secret with their certificate. Many
@@ -149,12 +150,12 @@ const isRotationRequested = ({ rotationAskedAt = 0 }: ObservedCertificates, { is
  * stolen. Both sides change together, because members restart for each change.
  */
 function isNextAuthorityDistributed(o: ObservedCertificates, side: TlsSide): boolean {
-  const { issuer, next, former } = o.authorities[side];
+  const { issuer, next } = o.authorities[side];
   // Applications read the next CA beside their certificate. Without the Secret, only the next CA can issue another one.
-  const isFirst = issuer === undefined && (former.length === 0 || o.leaves.client === undefined);
+  const isFirst = !hasValidCA(o, side) || (issuer === undefined && o.leaves.client === undefined);
   if (next === undefined || isFirst || !sidesInUse(o.cluster).includes('client')) return true;
   const waitMs = issuer === undefined ? secretPropagationMs : distributionMs(o);
-  return isInClientBundle(o, side, next) && o.now - createdAt(next) >= waitMs;
+  return isInClientBundle(o, side, next) && o.now - createdAt(o, next) >= waitMs;
 }
 
 /**
@@ -289,7 +290,10 @@ function hasRevocationList(o: ObservedCertificates, { name }: DesiredLeafSecret,
  */
 export function nextPropagationEndOf(o: ObservedCertificates): number | undefined {
   const { peer, client } = o.authorities;
-  return nextPropagationEnd(o, [peer.next, client.next].filter((next) => next !== undefined).map(createdAt));
+  return nextPropagationEnd(
+    o,
+    [peer.next, client.next].flatMap((next) => (next ? createdAt(o, next) : [])),
+  );
 }
 
 /**
@@ -389,7 +393,7 @@ function publishable(o: ObservedCertificates, sides: readonly TlsSide[]): Publis
   const users = sides.includes('client') ? [...certificateUsers(o.cluster)].sort() : [];
   return {
     bundles: { peer, client },
-    endsAt: firstExpiry(o, sides),
+    ...expiryTimesOf(o, leavesInUse(o)),
     trustingSince: trustingSince(o, sides),
     users,
     notice: rotationNoticeOf(o),
@@ -421,20 +425,5 @@ function trustingSince(o: ObservedCertificates, sides: readonly TlsSide[]): stri
     const { issuer, next, former } = o.authorities[side];
     return [issuer, next, ...former].filter((each) => each !== undefined);
   });
-  return trusted.length === 0 ? undefined : rfc3339(Math.min(...trusted.map(createdAt)));
+  return trusted.length === 0 ? undefined : rfc3339(Math.min(...trusted.map((ca) => createdAt(o, ca))));
 }
-
-/**
- * The earliest expiry of a certificate or CA. The next renewal is before that, so only a certificate that cannot be
- * renewed ever gets there.
- */
-function firstExpiry(o: ObservedCertificates, sides: readonly TlsSide[]): string | undefined {
-  const leaves = leavesInUse(o).flatMap(({ name }) => expiryOf(o.leaves[name]));
-  const authorities = sides.flatMap((side) => o.authorities[side].issuer?.endsAt ?? []);
-  const first = Math.min(...leaves, ...authorities);
-  return Number.isFinite(first) ? rfc3339(first) : undefined;
-}
-
-/** A leaf certificate's expiry time as a list of one. Empty without a certificate. */
-const expiryOf = (leaf: ObservedLeaf | undefined): readonly number[] =>
-  leaf?.certificate === undefined ? [] : [leaf.certificate.endsAt];

@@ -12,9 +12,10 @@ import {
   type CertificateFacts,
   type KeyPair,
 } from '../../pki/certificate.ts';
+import { isInvalidCA } from '../../pki/authority.ts';
 import { caBundleOf, caChainsOf, secretFieldText, keyPairOf, type SecretData } from '../../pki/secret-data.ts';
 import { hash } from '../../values/hash.ts';
-import { parseTimeMs } from '../../values/time.ts';
+import { parseTimeMs, type ClockReading } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { ObservedAuthority, ObservedLeaf, OwnerIdentity, PublishedTrust } from './observed.ts';
 import type { CertManagerCertificate } from './cert-manager.ts';
@@ -60,11 +61,15 @@ export interface AuthoritiesInUse {
 
 /**
  * Reads the state of a CA from its Secret. If that is lost, damaged or changed, members still need the CAs that are in
- * use.
+ * use. A CA that is not valid counts as lost.
  */
-export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesInUse): ObservedAuthority {
+export function observeAuthority(
+  secret: Secret | undefined,
+  inUse: AuthoritiesInUse,
+  clock: ClockReading,
+): ObservedAuthority {
   const { metadata, data } = secret ?? {};
-  const [issuer, next] = [keyPairOf(data, 'tls'), keyPairOf(data, 'next')].map(certificateOfPair);
+  const { issuer, next } = usableAuthoritiesOf(data, clock);
   const owners = (metadata?.ownerReferences ?? []).map(({ uid }) => uid);
   const isLost = issuer === undefined && next === undefined;
   if (isLost || !isAccepted(issuer, data, inUse))
@@ -85,6 +90,13 @@ export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesI
     chains: caChainsOf(data),
     owners,
   });
+}
+
+/** Beside a valid issuer, the rotation itself replaces a next CA that is not valid. */
+function usableAuthoritiesOf(data: SecretData, clock: ClockReading) {
+  const [issuer, next] = [keyPairOf(data, 'tls'), keyPairOf(data, 'next')].map(certificateOfPair);
+  if (issuer !== undefined && !isInvalidCA(issuer, clock)) return { issuer, next };
+  return { issuer: undefined, next: next === undefined || isInvalidCA(next, clock) ? undefined : next };
 }
 
 /** Whether the CA needs no check and no rotation. One that a person supplies for a new cluster has no `next.crt` yet. */
@@ -155,6 +167,7 @@ export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): Publish
     ...(serverNames ? { serverNames } : {}),
     ...(refusedCA ? { refusedCA } : {}),
     endsAt: notes[annotations.certificatesEnd],
+    ...withoutUndefined({ overdueAt: notes[annotations.certificatesOverdue] }),
     trustingSince: notes[annotations.trustingSince],
     users: (notes[annotations.certificateUsers] ?? '').split(',').filter((name) => name !== ''),
     notice: parseRotationNotice(notes),

@@ -3,24 +3,25 @@
 import { isRotationReason } from '../../crd/helpers/rotation-notice.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import { parseTimeMs } from '../../values/time.ts';
+import { isInFuture, parseTimeMs } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, progressWithClusterPlan, type OperationProgress } from './progress.ts';
 
 /** Computes the progress of an EtcdOperation of type RotateCertificates. */
-export function rotateCertificatesProgress(
-  { operation, trustingSince }: ObservedOperation,
-  cluster: EtcdCluster,
-): OperationProgress {
+export function rotateCertificatesProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   if ((cluster.spec.tls ?? cluster.status?.tls) === undefined) {
     const name = cluster.metadata?.name ?? '';
     const message = `EtcdCluster ${name} has no certificates. Set spec.tls, or delete this operation.`;
     return { kind: 'stalled', reason: 'WaitingForTLS', message };
   }
-  const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
-  return trustingSince !== undefined && trustingSince >= asked
+  return trustsOnlyNewCAs(o)
     ? { kind: 'succeeded', reason: 'Succeeded', message: 'Members trust only the new CAs.' }
     : openRotationProgress(cluster);
+}
+
+function trustsOnlyNewCAs({ operation, trustingSince, now }: ObservedOperation): boolean {
+  const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
+  return trustingSince !== undefined && trustingSince >= asked && !isInFuture(trustingSince, now);
 }
 
 /**

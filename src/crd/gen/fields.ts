@@ -715,6 +715,7 @@ export const fields = {
     'status.tenants.sinceTime',
     'status.networkPolicy',
     'status.certificateExpiryTime',
+    'status.certificateRenewalDeadline',
     'status.step',
     'status.step.kind',
     'status.step.target',

@@ -15,6 +15,7 @@ import {
   recoveryRecordSchema,
 } from './quorum-loss.ts';
 import { flag, integer, list, object, size, text, time, openEnum, type CELRule } from './schema.ts';
+import { certificateTimeFields } from './tls.ts';
 import { canReseedStandbyCEL, standbyPhaseForwardRule, standbyStatusSchema } from './standby.ts';
 import { switchStatusSchema } from './switch.ts';
 
@@ -318,9 +319,7 @@ export const clusterStatusSchema = object(
     auth: Type.Optional(authStatusSchema),
     tenants: Type.Optional(tenantsStatusSchema),
     networkPolicy: Type.Optional(text('Name of the NetworkPolicy that the operator has created, or creates now.')),
-    certificateExpiryTime: Type.Optional(
-      time('When the first certificate or CA expires. The operator renews each one before that.'),
-    ),
+    ...certificateTimeFields,
     step: Type.Optional(stepStatusSchema),
     history: Type.Optional(list('The last 20 plans, the newest first.', pastPlanSchema, 20)),
     conditions: Type.Optional(

@@ -3,7 +3,7 @@ import { Type } from '@sinclair/typebox';
 import { durationSchema, isDurationCEL, durationSecondsCEL } from './duration.ts';
 import { messages } from './messages.ts';
 import { requiredCipherSuite, patterns } from './patterns.ts';
-import { choice, flag, list, object, text, unlessStored } from './schema.ts';
+import { choice, flag, list, object, text, time, unlessStored } from './schema.ts';
 
 export const secretKeyRefSchema = (description: string, key: string) =>
   object(description, {
@@ -171,3 +171,13 @@ export const tlsSchema = object(
     ],
   },
 );
+
+/** The fields of a cluster's status that say when certificates expire. */
+export const certificateTimeFields = {
+  certificateExpiryTime: Type.Optional(
+    time('When the first certificate or CA expires. The operator renews each one before that.'),
+  ),
+  certificateRenewalDeadline: Type.Optional(
+    time('If this time has passed, the renewal of a certificate or CA has failed, and it expires soon.'),
+  ),
+};

@@ -312,22 +312,26 @@ test('a cluster that somebody forgot to resume is reported after a day', async (
   expect(await mistakes('30m', [test])).toBe('');
 });
 
-test('a certificate that the operator does not renew is reported, and one with a short life is not', async () => {
-  const expiry = (name: string, hours: (now: number) => number) => ({
-    series: `etcd_operator_cluster_certificate_expiry_timestamp_seconds{namespace="prod",name="${name}"}`,
-    values: Array.from({ length: 24 * 9 }, (_, now) => String(hours(now) * 3600)).join(' '),
+test('a certificate of one day is reported before it expires, unless it is renewed', async () => {
+  const series = (metric: string, name: string, hours: (now: number) => number) => ({
+    series: `etcd_operator_cluster_certificate_${metric}_timestamp_seconds{namespace="prod",name="${name}"}`,
+    values: Array.from({ length: 12 * 26 }, (_, step) => String(hours(step / 12) * 3600)).join(' '),
   });
-  const series = [
-    expiry('old', () => 10 * 24),
-    expiry('short', (now) => 12 * Math.floor(now / 12) + 24),
-    { series: 'etcd_operator_leading', values: '1+0x300' },
+  const certificate = (name: string, expiry: (now: number) => number) => [
+    series('expiry', name, expiry),
+    series('renewal_deadline', name, (now) => expiry(now) - 2),
   ];
+  const fired = ['alertname="EtcdCertificateEndsSoon", name="old"'];
   const test = {
-    interval: '1h',
-    input_series: series,
-    promql_expr_test: [firing('2d', []), firing('8d', ['alertname="EtcdCertificateEndsSoon", name="old"'])],
+    interval: '5m',
+    input_series: [
+      ...certificate('old', () => 24),
+      ...certificate('renewed', (now) => 12 * Math.floor(now / 12) + 24),
+      { series: 'etcd_operator_leading', values: '1+0x320' },
+    ],
+    promql_expr_test: [firing('21h', []), firing('22h15m', fired), firing('25h', fired)],
   };
-  expect(await mistakes('1h', [test])).toBe('');
+  expect(await mistakes('5m', [test])).toBe('');
 });
 
 test('an EtcdUser that is not Ready for an hour is reported', async () => {

@@ -10,11 +10,12 @@ import type { Name } from '../../../kube/kube.ts';
 import { claimKind, podKind, serviceKind } from '../../../kube/objects.ts';
 import { rejectOnAbort } from '../../../values/aborted.ts';
 import { deepEqual } from '../../../values/deep-equal.ts';
+import type { ClockReading } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { readClock } from '../../../kube/operator-clock.ts';
+import { readClock, type WallClock } from '../../../kube/operator-clock.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
 import { findAuthNotes } from '../observed/auth/auth.ts';
-import { findTrustedCAs } from '../observed/certificates.ts';
+import { findTrustedCAs, withoutInvalidBundles } from '../observed/certificates.ts';
 import type { Observed } from '../observed/observed.ts';
 import { requestedRestart } from '../observed/operation.ts';
 import { requestedRestore } from '../observed/restore/restore.ts';
@@ -177,7 +178,7 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, context: 
   const reads: KubeReads = { found: {}, foundPods: {}, logs: {}, ...labelled, ...around };
   const slot = observeCreationSlot(sources.tryAcquireSlot, labelled);
   const beside = { ...saved, ...ending, ...login, ...standby, ...slot };
-  const soFar = { ...buildObserved(cluster, reads, first, context), ...beside, settings, now: now() };
+  const soFar = { ...buildObserved(cluster, reads, first, context, sources), ...beside, settings, now: now() };
   const [found, foundPods, foundServices, logs, panics, answers, auth, fence, source] = await Promise.all([
     findByName(kube, claimKind, cluster.namespace, claimsToFind(cluster, reads, first)),
     findByName(kube, podKind, cluster.namespace, podsToFind(cluster, reads, first)),
@@ -196,8 +197,9 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, context: 
     services: [...reads.services, ...Object.values(foundServices).filter((service) => service !== 'gone')],
     logs,
   };
+
   const observed = {
-    ...buildObserved(cluster, withPanics(whole, panics), answers, context),
+    ...buildObserved(cluster, withPanics(whole, panics), answers, context, sources),
     ...generateNamesAndToken(cluster, sources),
     ...beside,
     ...fence,
@@ -262,6 +264,7 @@ function buildObserved(
   all: KubeReads,
   etcd: EtcdReads,
   { earlier, refusals, last }: ObservationContext,
+  clock: WallClock,
 ): Omit<Observed, 'now' | 'settings' | 'freshNames' | 'freshToken'> {
   const { prepared, others: reads } = splitPrepared(cluster, all);
   const members = joinMembers(cluster, reads, etcd).map((m) => withCarriedOverFacts(m, last));
@@ -271,7 +274,7 @@ function buildObserved(
     members,
     membership: etcd.membership,
     foreign: foreignMembers(members, etcd.membership),
-    ...configMapFacts(cluster, reads),
+    ...configMapFacts(cluster, reads, readClock(clock)),
     services: reads.services,
     taken: nameConflictsOf(cluster, reads, members),
     retained: retainedObjects(cluster, reads),
@@ -295,10 +298,12 @@ function buildObserved(
 function configMapFacts(
   cluster: ClusterName,
   { configMaps }: LabelledObjects,
+  clock: ClockReading,
 ): Pick<Observed, 'certificates' | 'history' | 'authNotes'> {
   const mine = configMaps.filter(hasClusterUID(cluster));
+  const certificates = findTrustedCAs(cluster.name, mine);
   return withoutUndefined({
-    certificates: findTrustedCAs(cluster.name, mine),
+    certificates: certificates && withoutInvalidBundles(certificates, clock),
     history: parseHistoryNote(mine.find(({ metadata }) => metadata?.name === historyNoteName(cluster.name))),
     // A cluster that was deleted with cascade=orphan has left its notes, and they are still true.
     authNotes: findAuthNotes(cluster, configMaps),

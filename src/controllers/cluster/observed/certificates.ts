@@ -5,7 +5,9 @@ import { parseRotationNotice, type RotationNotice } from '../../../crd/helpers/r
 import { annotations } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
-import { parseTimeMs } from '../../../values/time.ts';
+import { isInvalidCA } from '../../../pki/authority.ts';
+import { parseCertificateBundle } from '../../../pki/certificate.ts';
+import { parseTimeMs, type ClockReading } from '../../../values/time.ts';
 import type { Authorities } from '../desired/tls.ts';
 
 /** The CAs that members trust, and the state that the certificate controller reports. */
@@ -14,6 +16,8 @@ export interface Certificates extends Authorities {
   readonly serverNames?: readonly string[];
   /** When the first certificate expires; milliseconds since the epoch. */
   readonly endsAt?: number;
+  /** From when a renewal is overdue; milliseconds since the epoch. */
+  readonly overdueAt?: number;
   /** Members trust no CA that is older; milliseconds since the epoch. */
   readonly trustingSince?: number;
   /** What applications must do for a CA rotation. */
@@ -43,11 +47,26 @@ export function findTrustedCAs(cluster: string, configMaps: readonly ConfigMap[]
   };
 }
 
+/**
+ * A bundle without any valid CA counts as missing, so new Pods wait for the next CA. A member that started with such a
+ * bundle would need a restart, and the operator could not reach it.
+ */
+export function withoutInvalidBundles(found: Certificates, clock: ClockReading): Certificates {
+  const { endsAt = Infinity, trustingSince = 0 } = found;
+  // Spares each observation the parsing.
+  if (trustingSince <= clock.now && clock.now < endsAt) return found;
+  const validOf = (bundle: string) => {
+    const all = parseCertificateBundle(bundle);
+    return all.length > 0 && all.every((ca) => isInvalidCA(ca, clock)) ? '' : bundle;
+  };
+  return { ...found, peer: validOf(found.peer), client: validOf(found.client) };
+}
+
 /** Reads the expiry and the problems that the certificate controller reports in annotations of the trust ConfigMap. */
 function parseCertificateAnnotations(notes: Readonly<Record<string, string>>): Omit<Certificates, keyof Authorities> {
   const {
     [annotations.serverNames]: names,
-    [annotations.certificatesEnd]: end,
+
     [annotations.certificateProblems]: problems = '',
     [annotations.certificateRefusal]: refusal = '',
   } = notes;
@@ -56,9 +75,15 @@ function parseCertificateAnnotations(notes: Readonly<Record<string, string>>): O
     ...(names ? { serverNames: names.split(',') } : {}),
     ...(notice && { notice }),
     ...parsePeerTrust(notes),
-    ...(end === undefined ? {} : { endsAt: parseTimeMs(end) }),
+    ...parseExpiry(notes),
     ...(notes[annotations.certificatesNeedPerson] === 'true' ? { needsPerson: true } : {}),
     ...(refusal === '' ? {} : { refusal }),
     ...(problems === '' ? {} : { problems: problems.split('\n') }),
   };
+}
+
+/** Earlier releases have noted only the expiry. */
+function parseExpiry(notes: Readonly<Record<string, string>>): Pick<Certificates, 'endsAt' | 'overdueAt'> {
+  const { [annotations.certificatesEnd]: end, [annotations.certificatesOverdue]: overdue } = notes;
+  return end === undefined ? {} : { endsAt: parseTimeMs(end), overdueAt: parseTimeMs(overdue ?? end) };
 }

@@ -279,14 +279,17 @@ type TLSStatus = NonNullable<EtcdClusterStatus['tls']>;
 /** The status fields for the client endpoint, the TLS modes in effect, and the expiry of certificates. */
 function tlsStatus(
   o: Observed,
-): Pick<EtcdClusterStatus, 'endpoint' | 'externalEndpoints' | 'nodePort' | 'tls' | 'certificateExpiryTime'> {
+): Pick<
+  EtcdClusterStatus,
+  'endpoint' | 'externalEndpoints' | 'nodePort' | 'tls' | 'certificateExpiryTime' | 'certificateRenewalDeadline'
+> {
   const members = tlsInEffect(o);
   const wanted = targetTLS(o);
   const scheme = clientSchemeOf(members, wanted.client);
   const addresses = { endpoint: clientURLOfService(clusterName(o), scheme), ...externalAddressStatus(o, scheme) };
   if (!usesTLS(wanted) && !members.some(usesTLS)) return addresses;
   const clientMode = commonTLSMode(members.map(({ client }) => client));
-  const end = o.certificates?.endsAt;
+
   const tls = withoutUndefined<TLSStatus>({
     peerMode: commonTLSMode(members.map(({ peer }) => peer)),
     clientMode,
@@ -294,7 +297,9 @@ function tlsStatus(
       o.certificates === undefined || clientMode === 'Disabled' ? undefined : tlsNames(clusterName(o).name).client,
     message: tlsStatusMessage(o, clientMode),
   });
-  return { ...addresses, tls, ...(end === undefined ? {} : { certificateExpiryTime: rfc3339(end) }) };
+  const { endsAt, overdueAt } = o.certificates ?? {};
+  if (endsAt === undefined || overdueAt === undefined) return { ...addresses, tls };
+  return { ...addresses, tls, certificateExpiryTime: rfc3339(endsAt), certificateRenewalDeadline: rfc3339(overdueAt) };
 }
 
 /** `status.tls.message`: why clients keep https against the spec, or that both http and https work. */

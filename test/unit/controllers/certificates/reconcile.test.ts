@@ -403,6 +403,32 @@ describe('with a wrong clock', () => {
     expect((await leafOf('client-ca'))?.digest).not.toBe(before?.digest);
   });
 
+  test('a rotation replaces a CA that was created while the API server was ahead', async () => {
+    env.now += 45 * day;
+    certificates.operatorSkewMs = -45 * day;
+    await untilIdle();
+    const before = await leafOf('client-ca');
+    env.now -= 44 * day;
+    certificates.operatorSkewMs = 0;
+    await createOperation(env, 'now', { type: 'RotateCertificates' });
+    await untilIdle();
+    env.now += 3_600_000;
+    await untilIdle();
+    expect((await leafOf('client-ca'))?.digest).not.toBe(before?.digest);
+  });
+
+  test.each([11 * 365 * day, -45 * day])(
+    'a CA counts as lost only if it is invalid by both clocks, %i ms later',
+    async (ms) => {
+      await untilIdle();
+      const before = await leafOf('client-ca');
+      env.now += ms;
+      certificates.operatorSkewMs = -ms;
+      await untilIdle();
+      expect((await leafOf('client-ca'))?.digest).toBe(before?.digest);
+    },
+  );
+
   test('a CA expires only by both clocks', async () => {
     await untilIdle();
     env.now += 9 * 365 * day;
@@ -414,3 +440,18 @@ describe('with a wrong clock', () => {
     expect((await find('client-ca')).data?.['next.crt']).toMatch(/./);
   });
 });
+
+test.each([
+  ['2160h', '720h', 7 * 24],
+  ['2160h', '24h', 6],
+  ['24h', '8h', 2],
+])(
+  'with a lifetime of %s and renewBefore %s, a renewal is overdue %i hours before the expiry',
+  async (duration, renewBefore, hours) => {
+    await editSpec(env, { tls: { ...tls, duration, renewBefore } });
+    await untilIdle();
+    const { endsAt = 0, overdueAt = 0 } =
+      findTrustedCAs(at.name, (await env.others.list(configMapKind, at)).items) ?? {};
+    expect(endsAt - overdueAt).toBe(hours * 3_600_000);
+  },
+);

@@ -1,7 +1,7 @@
 // Waits because of TLS: a Secret is wrong, or members refuse the operator. Pure.
 import { isQuotaRefusal } from '../../../../errors.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { currentTLS } from '../../assess/tls/tls.ts';
+import { currentTLS, podTLS } from '../../assess/tls/tls.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { kubectl } from '../shared/commands.ts';
@@ -115,7 +115,13 @@ function stallOnRejectedHandshake(
   if (found === undefined || found.answer.reachable) return undefined;
   return stalled('TLSFailed', `Clients probably cannot connect. TLS fails with ${found.name}: ${found.answer.why}.`, {
     next: 'The operator tries again at every reconcile.',
-    action: `Look for "rejected connection" in the log: ${kubectl(o, `logs ${found.name}`)}. Then correct the Secrets that \`spec.tls\` names.`,
+    action: hasOnlyOldCAs(o, found)
+      ? `The members do not trust the new CA yet. Unless their data is in memory, restart one after another: ${kubectl(o, `delete pod ${found.name}`)}.`
+      : `Look for "rejected connection" in the log: ${kubectl(o, `logs ${found.name}`)}. Then correct the Secrets that \`spec.tls\` names.`,
     lacks: unmet,
   });
 }
+
+/** Whether certificates have expired, and a new Pod of the member would trust other CAs. */
+const hasOnlyOldCAs = (o: Observed, m: ObservedMember): boolean =>
+  (o.certificates?.endsAt ?? Infinity) <= o.now && podTLS(o, currentTLS(m), m)?.trust !== m.pod?.tls?.trust;

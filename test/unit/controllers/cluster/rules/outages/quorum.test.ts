@@ -203,6 +203,22 @@ testRuleTable(quorumRule, {
     names: ['shop-aaaaa'],
     commands: ['kubectl -n prod logs shop-aaaaa'],
   },
+  'members that trust only an expired CA need new Pods': {
+    given: observed(
+      members(
+        member(
+          'a',
+          voter(),
+          pod({ tls: { peer: 'On', client: 'Require', trust: 'old' } }),
+          unreachable('status at 10.0.0.1: certificate has expired', { ended: true }),
+        ),
+      ),
+      withoutQuorum,
+      (o) => ({ ...o, certificates: { peer: 'new', client: 'new', endsAt: o.now - 1 } }),
+    ),
+    expected: { kind: 'stalled', reason: 'TLSFailed', holds: rulesNeedingQuorum },
+    commands: ['kubectl -n prod delete pod shop-aaaaa'],
+  },
   'an only member whose read times out is slow': {
     given: observed(members(member('a', voter(), slowRead)), withoutQuorum),
     expected: { kind: 'wait', reason: 'MembersSlow', holds: rulesNeedingQuorum },
