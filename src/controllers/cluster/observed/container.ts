@@ -64,14 +64,21 @@ function factsOfContainerState(
 function waitFacts(pod: Pod, why: WaitingState | undefined): Omit<ContainerFacts, 'state'> {
   const problem = isNormalWait(why) ? foreignContainerProblem(pod, ['etcd']) : pendingMessage(pod, why);
   if (problem === undefined) return { message: creationWaitMessage(pod) };
-  return { message: problem, blocked: true, ...(isTimeout(problem) && { timedOut: true }) };
+  return { message: problem, blocked: true, ...(isTransient(problem) && { timedOut: true }) };
 }
 
-/** Whether an error of the kubelet is a timeout or a rate limit: of the registry, the runtime or the API server. */
-export const isTimeout = (message: string): boolean =>
-  /i\/o timeout|handshake timeout|timeout (exceeded|awaiting)|timed out|deadline exceeded|context canceled|pull QPS exceeded|too ?many ?requests|RegistryUnavailable/i.test(
-    message,
-  );
+/** Whether an error of the kubelet says nothing about the spec, so that its next attempt can succeed. */
+export const isTransient = (message: string): boolean => transientErrors.some((error) => error.test(message));
+
+const transientErrors: readonly RegExp[] = [
+  /i\/o timeout|handshake timeout|timeout (exceeded|awaiting)|timed out|deadline exceeded|context canceled/i,
+  /pull QPS exceeded|too ?many ?requests/i,
+  // A registry, or a proxy before it, fails.
+  /RegistryUnavailable|internal server error|bad gateway|service unavailable|gateway time-?out/i,
+  /connection reset by peer|unexpected EOF/i,
+  // containerd and CRI-O, while an earlier attempt to create the container still runs.
+  /failed to reserve container name|name is reserved|due to system load/i,
+];
 
 /** See `PodFacts.progressedAt`. In a change of the image, the start begins when the former container has ended. */
 export function startProgressOf(pod: Pod): number | undefined {
@@ -216,8 +223,9 @@ function creationWaitMessage(pod: Pod): string {
   if (unscheduled !== undefined) return unscheduled;
   const node = pod.spec?.nodeName;
   if (node === undefined) return `its Pod waits for the scheduler ${schedulerOf(pod)}`;
+  // Before Kubernetes 1.36, the kubelet reports this condition as True only after it has pulled the image.
   if (findPodCondition(pod, 'PodReadyToStartContainers')?.status === 'False')
-    return `${node} sets up its volume and network; if that lasts, \`kubectl describe pod ${pod.metadata?.name ?? ''}\` says why`;
+    return `${node} sets up its volume, network and image; if that lasts, \`kubectl describe pod ${pod.metadata?.name ?? ''}\` says why`;
   const init = blockingForeignContainer(pod, ['etcd']);
   return init === undefined
     ? `its container is being created on ${node}`
@@ -251,7 +259,7 @@ export interface ContainerFacts {
   readonly message: string;
   /** The kubelet has tried to create the container, and reports an error. */
   readonly blocked?: true;
-  /** That error is a timeout or a rate limit, so the next attempt can succeed. */
+  /** That error is transient, such as a timeout or a rate limit, so the next attempt can succeed. */
   readonly timedOut?: true;
   /** How etcd ended last. Absent: it has not ended in this Pod, or its next start waits for something else. */
   readonly end?: ContainerEnd;

@@ -14,7 +14,7 @@ import {
   stableMessage,
   oneShotContainerProblem,
   unscheduledMessage,
-  isTimeout,
+  isTransient,
   containerEndOf,
 } from './container.ts';
 
@@ -52,7 +52,7 @@ function imagePodProgressOf(pod: Pod): number {
 }
 
 /** Whether the image has not printed its version because of a timeout, which says nothing about the image. */
-export const hasPullTimedOut = ({ trouble }: ImageFacts): boolean => trouble !== undefined && isTimeout(trouble);
+export const hasPullTimedOut = ({ trouble }: ImageFacts): boolean => trouble !== undefined && isTransient(trouble);
 
 /** When an image Pod was created, and since when the operator tries to run one. */
 function timesOf({ metadata }: Pod): Pick<ImagePodFacts, 'createdAt' | 'triedSince'> {

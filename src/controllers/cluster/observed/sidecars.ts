@@ -7,7 +7,7 @@ import {
   containerStateByName,
   containerStatuses,
   formatTermination,
-  isTimeout,
+  isTransient,
   oneShotContainerProblem,
 } from './container.ts';
 
@@ -30,7 +30,7 @@ export const sidecarFacts = (pod: Pod): readonly SidecarFacts[] | undefined =>
       name,
       runningSince: startedAt === undefined ? undefined : parseTimeMs(startedAt),
       problem: sidecarProblem(pod, name),
-      timedOut: isTimeout(state.waiting?.message ?? '') ? true : undefined,
+      timedOut: isTransient(state.waiting?.message ?? '') ? true : undefined,
     });
   });
 

@@ -254,3 +254,18 @@ test('an agent that has waited long for its node gets time for its volume', () =
   const isOverdue = (raw: Pod) => isStartOverdue(agentWaitOf(raw, ['etcd']) ?? {}, now);
   expect([isOverdue(attaching(400, 160)), isOverdue(attaching(400, 300))]).toEqual([false, true]);
 });
+
+test.each([
+  [
+    'CreateContainerError',
+    'failed to reserve container name "etcd_shop-ccccc_prod_1_0": name is reserved for "ab"',
+    true,
+  ],
+  ['CreateContainerError', 'Kubelet may be retrying requests that are timing out in CRI-O due to system load', true],
+  ['ErrImagePull', 'unexpected status from HEAD request to https://r/v2: 503 Service Unavailable', true],
+  ['ErrImagePull', 'failed to copy: read tcp 10.0.0.1:4711->10.1.1.1:443: read: connection reset by peer', true],
+  ['ErrImagePull', 'unexpected status from HEAD request to https://r/v2: 403 Forbidden', undefined],
+  ['ErrImagePull', 'etcd:v3.6.16: not found', undefined],
+])('%s with "%s" is transient: %s', (reason, message, isTransient) => {
+  expect(containerFacts(podWith(30, waiting(reason, message))).timedOut).toBe(isTransient);
+});
