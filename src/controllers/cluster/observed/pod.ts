@@ -56,7 +56,7 @@ export interface PodFacts {
   readonly ready: boolean;
   /** Since when the Pod is Ready, by the clock of its node; milliseconds since the epoch. */
   readonly readySince?: number;
-  /** The probes of the container succeed. Does not depend on the readiness gate, or on `sidecars`. */
+  /** The probes of the container succeed. Does not depend on readiness gates, or on `spec.pod.sidecars`. */
   readonly containersReady: boolean;
   /** The container has passed its startup probe, and is not ready. */
   readonly failsReadiness?: true;
@@ -86,7 +86,7 @@ export interface PodFacts {
   /** Without those of the operator. */
   readonly annotations?: Readonly<Record<string, string>>;
   readonly container: ContainerFacts;
-  /** Those of the spec. Absent: none. */
+  /** Absent: none. */
   readonly sidecars?: readonly SidecarFacts[];
   /** Absent in dumps of older operators. */
   readonly resources?: ResourceFacts;
@@ -148,10 +148,10 @@ function gateClosedAt(pod: Pod, wanted: string): number | undefined {
   return reason === wanted && since !== undefined ? parseTimeMs(since) : undefined;
 }
 
-/** A sidecar that does not run must not look like a fault of etcd. */
+/** A sidecar of the spec must not look like a fault of etcd. An injected one can be a proxy that etcd depends on. */
 const areContainersReady = (pod: Pod): boolean =>
   findPodCondition(pod, 'ContainersReady')?.status === 'True' ||
-  (sidecarFacts(pod)?.some(({ runningSince }) => runningSince === undefined) === true &&
+  (sidecarFacts(pod)?.some(({ injected, runningSince }) => injected !== true && runningSince === undefined) === true &&
     pod.status?.containerStatuses?.some(({ name, ready }) => name === etcdContainerName && ready) === true);
 
 /** True if the etcd container of the Pod has started and is not ready, else undefined. */
@@ -168,10 +168,9 @@ function storageMediumOf({ spec }: Pod): PodFacts['medium'] {
 }
 
 /** See `PodFacts.needsProbes`: true for a Pod with other containers, or with a changed image. */
-function needsProbes({ metadata, spec }: Pod): true | undefined {
-  const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
-  const hasOthers = (spec?.containers.length ?? 0) + sidecars.length > 1;
-  return hasOthers || metadata?.annotations?.[annotations.formerContainer] !== undefined ? true : undefined;
+function needsProbes(pod: Pod): true | undefined {
+  const hasChangedImage = pod.metadata?.annotations?.[annotations.formerContainer] !== undefined;
+  return hasChangedImage || sidecarFacts(pod) !== undefined ? true : undefined;
 }
 
 /**

@@ -10,7 +10,7 @@ import { detailedMemberProblem } from '../assess/diagnosis/messages.ts';
 import { hasStarted, isFormerMember } from '../assess/identity.ts';
 import { reachableAnswerOf, isHealthy, leaderOf, presumedVoters } from '../assess/members.ts';
 import { placeOf } from '../assess/membership/placement.ts';
-import { describeFailingSidecar } from '../assess/sidecars.ts';
+import { describeSidecar, failingSidecarOf } from '../assess/sidecars.ts';
 import { throttledSize } from '../assess/storage/space.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -56,10 +56,11 @@ function memberStateOf(o: Observed, m: ObservedMember) {
   const role = memberRoleOf(o, m);
   const healthy = role !== 'removed' && isHealthy(m);
   const incident = describeIncident(o, m);
+  const sidecar = failingSidecarOf(o, m);
   const problems = [
     incident && `it ${incident}`,
     healthy ? undefined : unhealthyMessage(o, m, role),
-    describeFailingSidecar(o, m),
+    sidecar && describeSidecar(sidecar),
   ].filter(Boolean);
   return {
     name: m.name,

@@ -1,5 +1,6 @@
 // What keeps a member from running or answering, as the messages that `status.members` and plans show. Pure.
 import type { DamagedFile } from '../../../../crd/helpers/recovery.ts';
+import { inQuorumGate } from '../../../../crd/labels.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import type { ReachableAnswer } from '../../observed/answer.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -8,6 +9,7 @@ import { awaitsRestore, hasEmptiedDisk, exitedOnInconsistentData, volumeLossReas
 import { failsLookups } from '../dns.ts';
 import { hasStarted } from '../identity.ts';
 import { isHealthy, isVoter, formatMemberNames } from '../members.ts';
+import { describeSidecar } from '../sidecars.ts';
 import { versionBeforeFailedRollback } from '../versions/rollback.ts';
 import { diagnose, type Diagnosis } from './diagnose.ts';
 import type { Disk } from './disk.ts';
@@ -123,6 +125,28 @@ const diskPrefixes: Readonly<Record<Disk['state'], string>> = {
   ioErrors: 'its volume has I/O errors: ',
   remounting: 'its volume has failed, and is not mounted again: ',
 };
+
+/** Why the client Service sends no clients to the member, as a part of a sentence. Undefined if it does. */
+export function clientsProblem(o: Observed, m: ObservedMember): string | undefined {
+  const { clients } = diagnose(o, m);
+  if (clients.state === 'routed') return undefined;
+  switch (clients.by) {
+    case 'noPod':
+    case 'deletion':
+      return memberProblem(o, m);
+    case 'gate':
+      return `its readiness gate ${inQuorumGate} is closed`;
+    case 'foreignGate':
+      return `its readiness gate ${clients.name} is closed`;
+    case 'sidecar':
+      return describeSidecar(clients);
+    case 'containers':
+      return 'its container etcd is not ready';
+    case 'unknown':
+      break;
+  }
+  return nodeProblem(o, m) ?? 'its kubelet does not report the Pod as Ready';
+}
 
 /**
  * Says for a plan's message which members are not in a state, such as `a is not healthy: …` with its problem. Of

@@ -87,7 +87,12 @@ test.each<[string, Partial<PodFacts>, object]>([
   [
     'a failing sidecar',
     { ready: false, sidecars: [{ name: 'logs', problem: 'it ended with code 1' }] },
-    { state: 'heldBack', by: 'sidecar', name: 'logs' },
+    { state: 'heldBack', by: 'sidecar', name: 'logs', problem: 'it ended with code 1' },
+  ],
+  [
+    'an injected sidecar that is not ready',
+    { ready: false, containersReady: false, sidecars: [{ name: 'proxy', injected: true, unready: true }] },
+    { state: 'heldBack', by: 'sidecar', name: 'proxy', injected: true, unready: true },
   ],
   [
     'the gate of a load balancer',

@@ -168,7 +168,7 @@ describe('the Pod', () => {
       },
     ];
     const facts = podFacts({ ...podWith(withLogs), status: { containerStatuses } });
-    expect(facts.sidecars).toEqual([{ name: 'logs', problem }]);
+    expect(facts.sidecars).toEqual([{ name: 'logs', unready: true, problem }]);
     expect(diagnose(observed(), upToDate('a', pod(facts))).server.state).toBe('ready');
   });
 });
