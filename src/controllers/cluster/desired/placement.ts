@@ -111,7 +111,18 @@ export const affinityToNode = (node: string): Raw<V1Affinity> => ({
 
 /** Adds a selector where the user gave none: such a constraint would have no effect. */
 export const withSelector = (constraints: readonly SpreadConstraint[], labelSelector: Selector): SpreadConstraint[] =>
-  constraints.map((constraint) => ({ labelSelector, ...constraint }));
+  constraints.map((constraint) => ({
+    labelSelector,
+    ...(constraint.labelSelector === undefined ? withoutKeysOf(labelSelector, constraint) : constraint),
+  }));
+
+/** Kubernetes refuses a Pod with the same key in `matchLabelKeys` and in the selector. */
+function withoutKeysOf({ matchLabels = {}, matchExpressions = [] }: Selector, constraint: SpreadConstraint) {
+  const { matchLabelKeys: keys } = constraint;
+  if (!Array.isArray(keys)) return constraint;
+  const selected = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
+  return { ...constraint, matchLabelKeys: keys.filter((key) => !selected.includes(key)) };
+}
 
 /** Not required, so that a cluster also starts on fewer nodes than it has members. */
 export const preferredSpread = (topologyKey: string): SpreadConstraint => ({

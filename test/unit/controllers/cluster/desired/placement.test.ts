@@ -132,3 +132,12 @@ test('a required anti-affinity can ignore the old members, and still counts all 
   const [before, after] = JSON.parse(JSON.stringify([termsOf(given), termsOf(given, ignored)]));
   expect(ignoringMembers(withTerms(before), ['old'])).toEqual(withTerms(after));
 });
+
+test('`matchLabelKeys` loses the keys of the selector that the operator adds, and keeps them beside one of the user', () => {
+  const matchLabelKeys = [labels.cluster, labels.member, 'team'];
+  const spread = { maxSkew: 1, topologyKey: 'rack', whenUnsatisfiable: 'DoNotSchedule', matchLabelKeys } as const;
+  const topologySpreadConstraints = [spread, { ...spread, labelSelector: {} }];
+  const placement = memberPlacement(memberSelector(cluster), [], ['shop-a']);
+  const { spec } = withPlacement({}, { topologySpreadConstraints }, placement);
+  expect(spec?.topologySpreadConstraints?.map((each) => each.matchLabelKeys)).toEqual([['team'], matchLabelKeys]);
+});
