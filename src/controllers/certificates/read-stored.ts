@@ -6,7 +6,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMapKind, secretKind, type ConfigMap, type KubeObject, type Secret } from '../../kube/objects.ts';
 import { certManagerCertificateKind, type CertManagerCertificate } from './cert-manager.ts';
-import { parsePublishedTrust, type StoredCertificates } from './stored.ts';
+import { isOwnedBy, parsePublishedTrust, type StoredCertificates } from './stored.ts';
 import { certificateUsers, issuedSecretName, userLeaf, wantedLeaves, type LeafName, type TlsSide } from './wanted.ts';
 
 /**
@@ -44,7 +44,7 @@ export async function readStoredCertificates(
       ...(trust === undefined ? {} : { trust }),
     },
     taken: found
-      .filter((object) => !isManagedForCluster(name, object))
+      .filter((object) => !isManagedForCluster(name, object) && !isOwnedBy(cluster, object))
       .map((object) => `${object.kind ?? 'Secret'}/${object.metadata?.name ?? ''}`),
   };
 }

@@ -15,6 +15,7 @@ import { executeCertificateStep, recordCertificateRefusal } from './act.ts';
 import type { SecretPoll } from './secret-poller.ts';
 import { observeCertificates, type ObservedWithKeys, type CertificateSources } from './observe.ts';
 import type { MemberTlsProbe, ObservedCertificates } from './observed.ts';
+import { failingIfOverridden, restoreLabels } from './overrides.ts';
 import { isShownByAllPeers } from './peer-plan.ts';
 import { certificateDurationMs } from './assess.ts';
 import { planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
@@ -51,7 +52,10 @@ export async function reconcileCertificates(ports: CertificatePorts, key: string
   );
   if (seen === undefined) return undefined;
   try {
-    if (!(await actOnCertificates(ports, seen))) return scheduleIdleReconcile(ports, key, seen);
+    if (!(await actOnCertificates(ports, seen))) {
+      await restoreLabels(ports, seen);
+      return scheduleIdleReconcile(ports, key, seen);
+    }
     ports.later(key, 0);
   } catch (error) {
     if (dispositionOf(error) !== 'observeAgain') return reportRefusal(ports, { namespace, name }, error);
@@ -139,7 +143,7 @@ async function actOnCertificates(ports: CertificatePorts, seen: ObservedWithKeys
   const steps = planCertificates(seen.observed);
   for (const step of steps) {
     mayWrite(cluster.metadata?.namespace ?? '');
-    await executeCertificateStep(kube, seen, step);
+    await executeCertificateStep(failingIfOverridden(kube), seen, step);
     const news = stepMessageOf(seen.observed, step);
     const reason = step.kind === 'Delete' ? 'CertificateDeleted' : 'CertificateIssued';
     if (news !== undefined) onNews(cluster, { type: 'Normal', reason, message: news });

@@ -12,6 +12,7 @@ import type { TLSProbeResult } from '../../etcd/tls-probe.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { podKind, secretKind, type Pod, type Secret } from '../../kube/objects.ts';
+import { containerRestartedBy, imagesOf } from '../../kube/pod-images.ts';
 import { secretFieldText, encodeSecretData, keyPairOf } from '../../pki/secret-data.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import type { FailedCertificateTrial, MemberTlsProbe, ObservedCertificates } from './observed.ts';
@@ -253,15 +254,18 @@ async function removeTrial(kube: Kube, { observed, stored }: CertificateState, s
 
 /**
  * Annotates the Pods, so that their kubelets refresh the mounted Secrets now. Only saves time: each does so about once
- * a minute. So errors are ignored.
+ * a minute. So errors are ignored, and a Pod that the patch would restart is left out.
  */
 export async function triggerKubeletSync(kube: Kube, members: readonly Pod[], now: number): Promise<void> {
   const notes = { [annotations.certificateChangedAt]: new Date(now).toISOString() };
   for (const pod of members) {
-    await kube
-      .patch(podKind, nameAndNamespaceOf(pod), { metadata: { uid: pod.metadata?.uid ?? '', annotations: notes } })
-      .catch((error: unknown) => {
-        if (!(error instanceof KubeError)) throw error;
-      });
+    const at = nameAndNamespaceOf(pod);
+    const patch = { metadata: { uid: pod.metadata?.uid ?? '', annotations: notes } };
+    try {
+      if ((await containerRestartedBy(kube, at, patch, imagesOf(pod))) === undefined)
+        await kube.patch(podKind, at, patch);
+    } catch (error) {
+      if (!(error instanceof KubeError)) throw error;
+    }
   }
 }

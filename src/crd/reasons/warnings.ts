@@ -14,6 +14,10 @@ export const warningReasons = {
     'The members run, but clients cannot connect, because the client Service is missing, or its selector has a wrong value.',
     'If Kubernetes refuses the Service, correct `spec.service` or the quota. The condition `Degraded` has the answer.',
   ),
+  FieldOverridden: warning(
+    'An object differs from what the operator writes, because an admission policy overrides or refuses the change. Other work continues.',
+    'Exempt the object in the message from the policy, or make the spec agree with the policy.',
+  ),
   ClockSkew: warning(
     'The clocks of the operator and the API server differ by more than a minute, or a snapshot is dated in the future.',
     'Repair the time synchronization of the nodes. Then delete the snapshots that are dated in the future.',

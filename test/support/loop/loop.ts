@@ -289,10 +289,12 @@ export function interceptedKube(kube: () => Kube, around: WriteInterceptor): Kub
       around(`apply ${kind.kind}${subresource === undefined ? '' : `/${subresource}`}`, () =>
         kube().apply(kind, object, subresource),
       ),
-    patch: (kind, name, patch, subresource) =>
-      around(`patch ${kind.kind}${subresource === undefined ? '' : '/status'}`, () =>
-        kube().patch(kind, name, patch, subresource),
-      ),
+    patch(kind, name, patch, subresource) {
+      const go = () => kube().patch(kind, name, patch, subresource);
+      // The dry run before the patch of a Pod is a part of that write.
+      if (kind.kind === 'Pod' && patch.dryRun === true) return go();
+      return around(`patch ${kind.kind}${subresource === undefined ? '' : '/status'}`, go);
+    },
     evict: (name, uid, how) =>
       around(how?.dryRun === true ? 'dry run of an eviction' : 'evict Pod', () => kube().evict(name, uid, how)),
     delete: (kind, name, uid, grace) => around(`delete ${kind.kind}`, () => kube().delete(kind, name, uid, grace)),
