@@ -1214,3 +1214,8 @@ test/unit/controllers/cluster/rules/network/serving.test.ts:
   - the propagation delay holds back no repair
 test/unit/controllers/cluster/desired/no-proxy.test.ts:
   - etcd reaches its peers and itself without a proxy
+test/unit/controllers/snapshot/failing-deletions.test.ts:
+  - a snapshot whose PVC is gone is deleted without a Pod
+  - a PVC with the same name and another UID is not gone
+  - Pods that wait for one PVC hold up no deletion in another store
+  - failing deletions retry one at a time, and in turn

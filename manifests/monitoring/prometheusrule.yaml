@@ -211,6 +211,28 @@ spec:
             summary: A certificate of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} expires in {{ $value | humanizeDuration }}
             description: When the certificate expires, members and clients lose their connections. That is a week after the alert begins, and sooner for [short lifetimes](tls-reference.md#times). `kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1` says why the operator cannot renew the certificate.
             runbook_url: docs/alerts.md#etcdcertificateendssoon
+        - alert: EtcdSnapshotDeletionFailing
+          expr: max by (namespace, name) (etcd_operator_cluster_failing_snapshot_deletions) > 0
+          for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: "Snapshots of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} that cannot be deleted: {{ $value }}"
+            description: The store and the number of EtcdSnapshots grow. Near 10,000 in a namespace, snapshots stop. `kubectl -n {{ $labels.namespace }} describe etcdsnapshotschedules.etcdoperator.dev` has the cause in the condition `DeletionFailing`. Each EtcdSnapshot that is being deleted has it too.
+            runbook_url: docs/alerts.md#etcdsnapshotdeletionfailing
+        - alert: EtcdBackupVolumeAlmostFull
+          expr: |-
+            (min by (namespace, persistentvolumeclaim) (kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes) < 0.15
+              or min by (namespace, persistentvolumeclaim) (kubelet_volume_stats_inodes_free / kubelet_volume_stats_inodes) < 0.15)
+              * on (namespace, persistentvolumeclaim) group_right ()
+              group by (namespace, name, persistentvolumeclaim) (etcd_operator_cluster_backup_volume_writers)
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: Backup volume {{ $labels.persistentvolumeclaim }} of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} has {{ $value | humanizePercentage }} free
+            description: On a full volume, snapshots fail, and the continuous backup stores no writes. `kubectl -n {{ $labels.namespace }} get etcdsnapshots.etcdoperator.dev` shows the snapshots and their sizes.
+            runbook_url: docs/alerts.md#etcdbackupvolumealmostfull
         - alert: EtcdUserNotReady
           expr: max by (namespace, name) (etcd_operator_user_ready) == 0
           for: 1h

@@ -12,6 +12,8 @@ export interface HistoryMetricValues {
   readonly bytes?: number;
   readonly trialFailed?: 0 | 1;
   readonly trialWorkedAt?: number;
+  /** The PVC that is the store. */
+  readonly claim?: string | undefined;
 }
 
 /**
@@ -19,7 +21,7 @@ export interface HistoryMetricValues {
  * Each has the name after `etcd_operator_cluster_history_`, the field with its value, the divisor for the metric's
  * unit, and the help.
  */
-const historyMetrics: readonly (readonly [string, keyof HistoryMetricValues, number, string])[] = [
+const historyMetrics: readonly (readonly [string, Exclude<keyof HistoryMetricValues, 'claim'>, number, string])[] = [
   [
     'delay_seconds',
     'delayMs',

@@ -3,9 +3,11 @@ import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom
 import type { EtcdClusterStatus } from '../crd/schema/etcdcluster.ts';
 import type { ReconcileReport } from '../kube/queue/queue.ts';
 import { countEtcdCall, type RequestCounts } from '../kube/request-counts.ts';
+import { splitKey } from '../values/object-key.ts';
 import { operatorVersion } from '../version.ts';
 import { clusterGauges } from './cluster-metrics.ts';
-import { historyGauges } from './history-metrics.ts';
+import { historyGauges, type HistoryMetricValues } from './history-metrics.ts';
+import { storeGauges } from './store-metrics.ts';
 import { userGauges } from './user-metrics.ts';
 import { backlogGauges, costCounters } from './work-metrics.ts';
 
@@ -69,6 +71,7 @@ function shardGauges(registers: Registry[]) {
   const clusters = clusterGauges(registers);
   const users = userGauges(registers);
   const histories = historyGauges(registers);
+  const stores = storeGauges(registers);
   const costs = costCounters(registers);
   const waiting = new Gauge(of('waiting_creations', 'Number of new clusters that are queued for creation.', []));
   return {
@@ -83,7 +86,11 @@ function shardGauges(registers: Registry[]) {
       if (clusterKeyedControllers.has(controller)) costs.add(key, ranMs, counts);
     },
     waitingCreations: (n: number): void => waiting.set(n),
-    history: histories.set,
+    history(key: string, values: HistoryMetricValues | undefined): void {
+      histories.set(key, values);
+      stores.backupVolume('history', key, splitKey(key).name, values?.claim);
+    },
+    ...stores,
     user: users.set,
   };
 }

@@ -28,11 +28,12 @@ export async function openStore(
 
 /** Loads and creates the storage backend for a destination: a volume, S3, Google Cloud Storage or Azure. */
 async function createClient(
-  { type, s3, gcs, azure }: Destination,
+  { type, s3, gcs, azure, volumeClaim }: Destination,
   folders: StoreFolders,
   policy: RetryPolicy,
 ): Promise<StoreClient> {
-  if (type === 'VolumeClaim') return (await import('./volume.ts')).createVolumeClient(folders.volume);
+  if (type === 'VolumeClaim')
+    return (await import('./volume.ts')).createVolumeClient(folders.volume, volumeClaim?.claimName ?? '');
   if (s3 !== undefined) return (await import('./s3.ts')).createS3Client(s3, folders, policy);
   if (gcs !== undefined) return (await import('./gcs.ts')).createGcsClient(gcs, folders.credentials, policy);
   if (azure !== undefined) return (await import('./azure.ts')).createAzureClient(azure, folders.credentials, policy);

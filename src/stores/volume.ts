@@ -6,6 +6,7 @@ import { createReadStream, statSync, type Stats } from 'node:fs';
 import { access, link, open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { StoreCode } from '../errors.ts';
+import { truncate } from '../values/sentence.ts';
 import type { StoreClient } from './client.ts';
 import type { StoreFailure } from './failures.ts';
 import type { RetryRequest } from './retry.ts';
@@ -23,11 +24,11 @@ import {
 /** The file name suffix of backup objects that are still being written to a volume. */
 const unfinishedSuffix = '.part';
 
-/** The storage backend that keeps objects as files on a mounted volume. */
-export function createVolumeClient(root: string): StoreClient {
+/** The storage backend that keeps objects as files on a mounted volume. `claim`: the name of its PVC. */
+export function createVolumeClient(root: string, claim: string): StoreClient {
   const pathOf = (name: string): string => join(root, name);
   return {
-    failureOf: classifyFileError,
+    failureOf: (error) => classifyFileError(error, claim),
     secrets: [],
     isLocal: true,
     async write(name, body) {
@@ -144,12 +145,14 @@ async function withSizes(root: string, names: readonly string[], ask: RetryReque
 }
 
 /** Classifies a file system error of a backup volume as a store failure, which decides whether it is retried. */
-function classifyFileError(error: unknown): StoreFailure {
+function classifyFileError(error: unknown, claim: string): StoreFailure {
   const name = fileErrorCode(error);
   const { path, syscall }: { path?: string; syscall?: string } = Object(error);
   if (name === 'EACCES' && path !== undefined) return permissionFailure(syscall === 'unlink' ? dirname(path) : path);
   const details = fileErrorMessage(error);
   if (name === 'ENOENT') return { details, status: 404 };
+  if (name === 'ENOSPC' || name === 'EDQUOT')
+    return { details, code: 'Refused', advice: `Expand the PVC ${truncate(claim, 63)}, or delete EtcdSnapshots` };
   return { details, code: storeCodeByFileError[name] ?? (unsupportedCodes.includes(name) ? 'Refused' : 'Unreachable') };
 }
 
@@ -159,8 +162,6 @@ function classifyFileError(error: unknown): StoreFailure {
 const storeCodeByFileError: Readonly<Record<string, StoreCode>> = {
   EEXIST: 'Exists',
   EROFS: 'Refused',
-  ENOSPC: 'Refused',
-  EDQUOT: 'Refused',
   EFBIG: 'Refused',
   ENAMETOOLONG: 'Refused',
   ENOTDIR: 'Refused',

@@ -1,7 +1,8 @@
-// The alerts, each with its runbook: with operator-alerts.ts, the source of the rules for Prometheus and of
+// The alerts, each with its runbook: with the other two files of alerts, the source of the rules for Prometheus and of
 // docs/alerts.md.
 import type { Alert } from './alert.ts';
 import { operatorAlerts, operatorLogCommand } from './operator-alerts.ts';
+import { storeAlerts } from './store-alerts.ts';
 
 /**
  * PromQL for a metric by etcd cluster. Pod labels are left out, so that an alert continues when its namespace moves to
@@ -327,6 +328,7 @@ export const alerts: readonly Alert[] = [
   ...memberAlerts,
   ...changeAlerts,
   ...dataAlerts,
+  ...storeAlerts,
   ...userAlerts,
   ...operatorAlerts,
 ];

@@ -461,7 +461,7 @@ spec:
                 conditions:
                   type: array
                   maxItems: 16
-                  description: Ready, Reconciling, Stalled. ForeignEndpoint and ClockSkew only as warnings.
+                  description: Ready, Reconciling, Stalled. ForeignEndpoint, ClockSkew and DeletionFailing only as warnings.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type

@@ -38,7 +38,7 @@ export async function reconcileHistory(ports: HistoryPorts, key: string): Promis
   const { namespace, name } = splitKey(key);
   const o = await observeFreshIfActing(ports, { namespace, name });
   const isOn = o?.cluster.spec.backup?.history !== undefined;
-  ports.onFigures(key, isOn ? historyMetricsOf(o) : undefined);
+  ports.onFigures(key, isOn ? { ...historyMetricsOf(o), claim: o.volume?.claim } : undefined);
   if (o === undefined) return;
   if (!isOn) return stopHistory(ports, o);
   await publishNote(ports, o, await act(ports, namespace, stepsOf(o)));

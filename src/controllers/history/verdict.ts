@@ -248,8 +248,11 @@ function causeFromError(o: ObservedHistory, { reason, message }: NonNullable<His
   const available = availableConditionOf(o.cluster.status);
   return reason === 'SourceUnreachable' && available?.status === 'False'
     ? { reason: 'NoHealthyMember', message: available.message }
-    : { reason, message: `${adviceByError[reason] ?? ''}${message}` };
+    : { reason, message: `${adviceFor(o, reason)}${message}` };
 }
+
+const adviceFor = ({ volume }: ObservedHistory, reason: RecorderErrorReason): string =>
+  reason === 'StoreRefused' && volume !== undefined ? `Check the PVC ${volume.claim}. ` : (adviceByError[reason] ?? '');
 
 /** The status condition of a continuous backup that needs a base snapshot before its newest writes can be restored. */
 function noBaseVerdict(o: ObservedHistory, { CreateBase: refusal }: StepRefusals): ConditionState {

@@ -49,6 +49,8 @@ export interface ControllerDefinition<K extends Subject, O extends Record<K, Wit
   readonly paced?: (ms: number, open: number) => number;
   /** All reads. Undefined: there is nothing to do, for example because the object does not exist. */
   readonly observe: (sources: S, at: Required<Name>) => Promise<O | undefined>;
+  /** For metrics. Undefined: the object is gone, or another replica works on it now. */
+  readonly onObserved?: (key: string, o: O | undefined) => void;
   /** Decides what to do. Pure. */
   readonly plan: (o: O) => P;
   /** The status. Pure. */
@@ -93,7 +95,7 @@ export function startController<K extends Subject, O extends Record<K, WithCondi
   controller: ControllerDefinition<K, O, P, S>,
   sources: S,
 ): Controller {
-  const { subject, kind, related = [], restsMs = () => 0, paced = (ms) => ms } = controller;
+  const { subject, kind, related = [], restsMs = () => 0, paced = (ms) => ms, onObserved } = controller;
   const loop: ControllerLoop = startLoop(options, {
     subject,
     watches: watchScopesOf(options.namespaces).flatMap((scope) => [
@@ -107,6 +109,7 @@ export function startController<K extends Subject, O extends Record<K, WithCondi
       if (ms > 0) loop.later(key, ms);
       else loop.enqueue(key);
     },
+    ...(onObserved && { onLeft: (key: string) => onObserved(key, undefined) }),
     pass: (key) => runReconcile(controller, ports, key),
   });
   const later = (key: string, ms: number): void => loop.later(key, paced(ms, loop.size()));
@@ -139,6 +142,7 @@ export async function runReconcile<K extends Subject, O extends Record<K, WithCo
 ): Promise<void> {
   const { namespace, name } = splitKey(key);
   const o = await controller.observe(ports.sources, { namespace, name });
+  controller.onObserved?.(key, o);
   if (o === undefined) return;
   try {
     const plan = await reportAndAct(controller, ports, o, controller.plan(o));

@@ -18,6 +18,7 @@ import {
 } from '../runtime/generic-controller.ts';
 import { clockOf, type ControllerOptions } from '../runtime/options.ts';
 import type { GuardedWriter } from '../runtime/status.ts';
+import { destinationOf } from './claims.ts';
 import { areClaimsUnchanged, observeSchedule } from './observe.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { planSchedule, type SchedulePlan, type ScheduleStep } from './plan.ts';
@@ -48,6 +49,13 @@ export function startScheduleController(options: ControllerOptions): Controller 
     rests.endReconcile(o, plan);
     return nextScheduleReconcileMs(o, plan);
   };
+  const onObserved = (key: string, o: ObservedSchedule | undefined): void =>
+    options.metrics.backupVolume(
+      'schedule',
+      key,
+      o?.schedule.spec.clusterName,
+      o && destinationOf(o)?.volumeClaim?.claimName,
+    );
   const loop: ControllerLoop = startLoop(options, {
     subject: 'schedule',
     watches: watchScopesOf(options.namespaces).flatMap((scope) =>
@@ -59,14 +67,17 @@ export function startScheduleController(options: ControllerOptions): Controller 
         loop.enqueue(key);
       }
     },
-    onLeft: (key) => rests.wake(key),
+    onLeft(key) {
+      rests.wake(key);
+      onObserved(key, undefined);
+    },
     onGap: () => rests.wakeAll(),
     async pass(key) {
       const idle = loop.isWatching() ? rests.periodAt(key, now()) : undefined;
       if (idle !== undefined && (await areClaimsUnchanged(options.kube, splitKey(key).namespace, idle.claims)))
         return loop.later(key, Math.min(maxRequeueMs, idle.until - now()));
       rests.beginReconcile(key, loop.isWatching());
-      return runReconcile({ ...scheduleController, nextPassMs }, ports, key);
+      return runReconcile({ ...scheduleController, nextPassMs, onObserved }, ports, key);
     },
   });
   const ports = createReconcilePorts(options, loop, 'schedule', { kube: options.kube, ...clockOf(options) });
@@ -80,11 +91,13 @@ function affectedSchedules(schedules: IdleSchedules, object: KubeObject, change:
   return isObjectOfKind(etcdSnapshotSchedules, object) ? schedules.onScheduleChange(object, change) : [];
 }
 
-/** The Kubernetes Event for a schedule's Ready condition: a Warning unless it is True. */
+/** The Kubernetes Event for a schedule: a Warning if it is not Ready, or else if deletions fail. */
 function scheduleEvent(status: EtcdSnapshotSchedule['status']): EventContent | undefined {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   if (ready === undefined) return undefined;
-  return { type: ready.status === 'True' ? 'Normal' : 'Warning', reason: ready.reason, message: ready.message };
+  const problem = ready.status === 'True' ? status?.conditions?.find(({ type }) => type === 'DeletionFailing') : ready;
+  const { reason, message } = problem ?? ready;
+  return { type: problem === undefined ? 'Normal' : 'Warning', reason, message };
 }
 
 /** Executes the step of a schedule's plan, if any: creates, corrects or deletes an EtcdSnapshot. */

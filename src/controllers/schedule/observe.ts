@@ -40,7 +40,7 @@ export async function observeSchedule(
     snapshots: own.filter(isNotBeingDeleted),
     others: others.filter(isNotBeingDeleted),
     ...(cluster === undefined || !isNotBeingDeleted(cluster) ? {} : { cluster }),
-    ...lastDeletion(own),
+    deleting: own.filter((each) => !isNotBeingDeleted(each)),
   };
   const observed = { ...objects, claims: await readClaims(kube, namespace, claimNamesOf(objects)) };
   if (await isNamespaceBeingDeleted(kube, namespace)) return { ...observed, isNamespaceEnding: true };
@@ -62,12 +62,6 @@ async function readClaims(kube: Kube, namespace: string, names: readonly string[
     return [name, { uid, createdAt: parseTimeMs(creationTimestamp) }] as const;
   };
   return new Map<string, ObservedClaim>(await Promise.all(names.map(read)));
-}
-
-/** The newest `deletionTimestamp` among a schedule's snapshots, if any is being deleted. */
-function lastDeletion(items: readonly KubeObject[]): Pick<ObservedSchedule, 'deletingSince'> {
-  const times = items.flatMap(({ metadata }) => metadata?.deletionTimestamp ?? []);
-  return times.length === 0 ? {} : { deletingSince: Math.max(...times.map(parseTimeMs)) };
 }
 
 const isNotBeingDeleted = ({ metadata }: KubeObject): boolean => metadata?.deletionTimestamp === undefined;

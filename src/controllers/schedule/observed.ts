@@ -19,8 +19,8 @@ export interface ObservedSchedule extends ClockReading {
   readonly claims?: ObservedClaims;
   /** The names of EtcdSnapshots that are being restored. They stay until then. */
   readonly restoring?: readonly string[];
-  /** When the last deletion began that is not complete yet, in milliseconds since the epoch. */
-  readonly deletingSince?: number;
+  /** The EtcdSnapshots of this schedule that are being deleted. */
+  readonly deleting?: readonly EtcdSnapshot[];
   readonly isNamespaceEnding?: true;
 }
 

@@ -110,7 +110,8 @@ function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | 
   const outdated = findOutdatedSnapshot(o);
   if (outdated !== undefined) return { kind: 'correct', snapshot: outdated };
   const [running] = activeSnapshots(o);
-  if (due !== undefined) return running === undefined || isOfRun(o, running, due) ? { kind: 'create', due } : undefined;
+  if (due !== undefined && (running === undefined || isOfRun(o, running, due))) return { kind: 'create', due };
+  // Also while a run waits: on a full volume, the running snapshot needs that space.
   const [old] = snapshotsToDelete(o);
   return old === undefined || isDeleting(o) ? undefined : { kind: 'delete', snapshot: old };
 }
@@ -120,8 +121,8 @@ function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | 
  * A Pod deletes the data of each snapshot, so there is one at a time. If a store refuses that, the others do not wait
  * for long.
  */
-const isDeleting = ({ now, deletingSince }: ObservedSchedule): boolean =>
-  deletingSince !== undefined && timeSince(now, deletingSince) < deletionWaitMs;
+const isDeleting = ({ now, deleting = [] }: ObservedSchedule): boolean =>
+  deleting.some(({ metadata }) => timeSince(now, parseTimeMs(metadata?.deletionTimestamp ?? '')) < deletionWaitMs);
 
 /** How long the deletion of one snapshot holds up that of the next. */
 const deletionWaitMs = 30_000;

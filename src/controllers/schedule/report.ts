@@ -6,6 +6,7 @@ import { retryingMessage } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { isMisdated, snapshotTakenAt } from '../shared/bases.ts';
+import { deletionFailureOf } from '../../crd/helpers/failing-deletions.ts';
 import { foreignEndpointWarningIfUnrestricted } from '../shared/foreign-endpoint.ts';
 import type { ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
@@ -18,6 +19,7 @@ export function reportSchedule(o: ObservedSchedule, plan: SchedulePlan): EtcdSna
     ...conditionsOf(plan),
     ...foreignEndpointWarningIfUnrestricted(schedule.spec.template.spec.destination, cluster),
     ...misdatedSnapshotWarning(o),
+    ...failingDeletionsWarning(o),
   };
   return withoutUndefined<EtcdSnapshotScheduleStatus>({
     observedGeneration: schedule.metadata?.generation ?? 0,
@@ -35,6 +37,19 @@ function misdatedSnapshotWarning({ snapshots, now }: ObservedSchedule): { readon
   if (misdated === undefined) return {};
   const message = `EtcdSnapshot ${misdated.metadata?.name ?? ''} stays, and does not count: it has the future date ${rfc3339(snapshotTakenAt(misdated))}. If the clocks are right now, delete it.`;
   return { ClockSkew: { status: 'True', reason: 'ClockSkew', message } };
+}
+
+/** The condition DeletionFailing, with the newest failure. The schedule stays Ready: it goes on taking snapshots. */
+function failingDeletionsWarning({ deleting = [] }: ObservedSchedule): { readonly DeletionFailing?: ConditionState } {
+  const failures = deleting.flatMap((snapshot) => {
+    const failure = deletionFailureOf(snapshot);
+    return failure === undefined ? [] : [{ ...failure, name: snapshot.metadata?.name ?? '' }];
+  });
+  const last = failures.toSorted((a, b) => a.time.localeCompare(b.time)).at(-1);
+  if (last === undefined) return {};
+  const count = failures.length === 1 ? '1 deletion fails' : `${String(failures.length)} deletions fail`;
+  const message = `Old data stays in the store: ${count}. EtcdSnapshot ${last.name}: ${last.message} Fix that, or set \`deletionPolicy\` to Retain in the EtcdSnapshots and in the template.`;
+  return { DeletionFailing: { status: 'True', reason: last.reason, message } };
 }
 
 /** `status.lastScheduleTime` of a schedule: when the run was due that this plan creates, or else the earlier value. */

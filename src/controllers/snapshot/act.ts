@@ -5,7 +5,7 @@ import { annotations, snapshotFinalizer } from '../../crd/labels.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { orAbsent, ignoreRefusal } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { configMapKind, podKind } from '../../kube/objects.ts';
+import { configMapKind, podKind, type Pod } from '../../kube/objects.ts';
 import { createFirstAcceptedPod } from '../agent-pod/create.ts';
 import { writeAnnotation, type GuardedWriter } from '../runtime/status.ts';
 import { createAgentSecret, issueAgentCredentials } from './identity.ts';
@@ -27,6 +27,7 @@ export async function actOnSnapshot(
 /** Executes one write of an EtcdSnapshot's plan: on an agent Pod, the kept settings, an annotation or the finalizer. */
 const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotPlanStep): Promise<unknown> => {
   if (step.kind === 'CreateAgent') return createAgent(kube, step);
+  if (step.kind === 'CreateAgentSecret') return createMissingSecret(kube, step);
   if (step.kind === 'KeepSettings') return writeKeptSettings(kube, snapshot, step);
   if (step.kind === 'ForgetSettings') return deleteKeptSettings(kube, snapshot, step.uid);
   if (step.kind === 'NoteOrigin') return writeAnnotation(kube, etcdSnapshots, snapshot, step.note);
@@ -39,17 +40,31 @@ const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotP
 
 /**
  * Creates the agent's Pod, and at once its Secret, before the kubelet looks for it. If the operator stops in between,
- * the Pod waits, and the next attempt has both.
+ * the Pod waits, and the next reconcile creates the Secret.
  */
 async function createAgent(kube: Kube, step: Extract<SnapshotPlanStep, { kind: 'CreateAgent' }>): Promise<void> {
   const { pod, certificate } = step;
   const namespace = pod.metadata?.namespace ?? '';
   const identity = certificate === undefined ? undefined : await issueAgentCredentials(kube, namespace, certificate);
   const created = await createFirstAcceptedPod(kube, step);
-  if (identity === undefined) return;
-  await createAgentSecret(kube, created, identity).catch(async (error: unknown) => {
+  if (identity !== undefined) await createSecretOrDeletePod(kube, created, identity);
+}
+
+async function createMissingSecret(
+  kube: Kube,
+  { pod, certificate }: Extract<SnapshotPlanStep, { kind: 'CreateAgentSecret' }>,
+): Promise<void> {
+  await createSecretOrDeletePod(
+    kube,
+    pod,
+    await issueAgentCredentials(kube, pod.metadata?.namespace ?? '', certificate),
+  );
+}
+
+async function createSecretOrDeletePod(kube: Kube, pod: Pod, data: Readonly<Record<string, string>>): Promise<void> {
+  await createAgentSecret(kube, pod, data).catch(async (error: unknown) => {
     // Without its Secret, the Pod would look like an agent that starts, also after the refusal has ended.
-    const { name = '', uid = '' } = created.metadata ?? {};
+    const { namespace = '', name = '', uid = '' } = pod.metadata ?? {};
     await orAbsent(kube.delete(podKind, { namespace, name }, uid));
     throw error;
   });

@@ -9,6 +9,7 @@ import type { WatchChangeType } from '../../kube/watcher.ts';
 import { objectKeyOf, type Controller } from '../runtime/loop.ts';
 import { startController, type ControllerDefinition } from '../runtime/generic-controller.ts';
 import { clockOf, type ControllerOptions } from '../runtime/options.ts';
+import { deletionFailureOf } from '../../crd/helpers/failing-deletions.ts';
 import { actOnSnapshot } from './act.ts';
 import { keepsSettingsWhenFinished } from './assess/state.ts';
 import { observeSnapshot, type SnapshotSources } from './observe.ts';
@@ -16,7 +17,7 @@ import type { ObservedSnapshot } from './observed.ts';
 import { pacedRequeueMs, planSnapshot, isSnapshotIdle } from './plan.ts';
 import type { SnapshotPlan } from './progress.ts';
 import { reportSnapshot } from './report.ts';
-import { planAfterRefusedPod } from './rules/attempt.ts';
+import { planAfterRefusedPod, waitingRequeueMs } from './rules/attempt.ts';
 
 /** The definition of the EtcdSnapshot controller: how it observes, plans, reports and acts. */
 export const snapshotController: ControllerDefinition<'snapshot', ObservedSnapshot, SnapshotPlan, SnapshotSources> = {
@@ -31,10 +32,11 @@ export const snapshotController: ControllerDefinition<'snapshot', ObservedSnapsh
   act: actOnSnapshot,
   // Without its Pod, this attempt has failed. The pauses between attempts are the back-off.
   afterRefusal: (o, { steps }, { message }) =>
-    steps.some(({ kind }) => kind === 'CreateAgent')
+    steps.some(({ kind }) => kind === 'CreateAgent' || kind === 'CreateAgentSecret')
       ? { plan: planAfterRefusedPod(o, message), fails: false }
       : undefined,
-  nextPassMs: (_, { againMs }) => againMs,
+  // After a failing deletion has ended, one more reconcile takes it out of the metrics.
+  nextPassMs: ({ snapshot }, { againMs }) => againMs ?? (deletionFailureOf(snapshot) && waitingRequeueMs),
 };
 
 /** The options of the EtcdSnapshot controller. */
@@ -53,7 +55,9 @@ export function startSnapshotController(options: SnapshotOptions): Controller {
     kept.add(key);
     return 0;
   };
-  return startController(options, { ...snapshotController, restsMs }, sources);
+  const onObserved = (key: string, o: ObservedSnapshot | undefined): void =>
+    options.metrics.failingDeletion(key, o && deletionFailureOf(o.snapshot) && o.snapshot.spec.clusterName);
+  return startController(options, { ...snapshotController, restsMs, onObserved }, sources);
 }
 
 /** The Kubernetes Event for an EtcdSnapshot's progress, or for data that has left the store or come back. */

@@ -9,6 +9,8 @@ import { podKind, secretKind, type Pod } from '../../kube/objects.ts';
 import { certificateBackdateMs } from '../../pki/authority.ts';
 import { issueLeaf } from '../../pki/issue.ts';
 import { secretFieldText, encodeSecretData, keyPairOf } from '../../pki/secret-data.ts';
+import { agentWaitOf } from '../agent-pod/state.ts';
+import { snapshotAgentSteps } from './desired/agent-pod.ts';
 
 /** The cluster and the validity period for a snapshot agent's client certificate. */
 export interface AgentCertificateRequest {
@@ -66,6 +68,23 @@ export async function createAgentSecret(
     data,
   });
 }
+
+/**
+ * Finds the waiting Pod whose own Secret was never created: the answer to the Pod's creation was lost, or the operator
+ * stopped after it.
+ */
+export async function findPodWithoutSecret(kube: Kube, pods: readonly Pod[]): Promise<Pod | undefined> {
+  const pod = pods.find(waitsWithOwnSecret);
+  if (pod === undefined) return undefined;
+  const { namespace = '', name = '', uid } = pod.metadata ?? {};
+  const secret = await orAbsent(kube.get(secretKind, { namespace, name }));
+  return secret?.metadata?.ownerReferences?.some((owner) => owner.uid === uid) === true ? undefined : pod;
+}
+
+const waitsWithOwnSecret = (pod: Pod): boolean =>
+  pod.metadata?.deletionTimestamp === undefined &&
+  agentWaitOf(pod, snapshotAgentSteps) !== undefined &&
+  pod.spec?.volumes?.some(({ secret }) => secret?.secretName === pod.metadata?.name) === true;
 
 /**
  * Deletes the Secret of an earlier Pod with this name, if it still exists. Kubernetes is about to delete that one

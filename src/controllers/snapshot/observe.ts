@@ -3,7 +3,7 @@ import { agentSettingsRefOf } from '../../crd/helpers/agent-settings.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules, group } from '../../crd/kinds.ts';
-import { labels, snapshotAppName } from '../../crd/labels.ts';
+import { labels } from '../../crd/labels.ts';
 import { needsRediscovery, isNeverReconciled, originOf } from '../../crd/helpers/origin.ts';
 import { isNamespaceBeingDeleted, orAbsent, orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
@@ -17,7 +17,6 @@ import {
   type ObjectMeta,
   type Pod,
 } from '../../kube/objects.ts';
-import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
 import { readClock } from '../../kube/operator-clock.ts';
@@ -26,7 +25,10 @@ import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import { observeAgentPod } from '../agent-pod/observed.ts';
 import { resolveAgentProgram, type AgentImageSource } from '../agent-pod/program.ts';
 import { listHealthyMembers } from '../shared/healthy-members.ts';
-import { isAwaitedByRestore } from './awaited.ts';
+import { deletionFailureOf } from '../../crd/helpers/failing-deletions.ts';
+import { retryWaitsFor } from './assess/retry-order.ts';
+import { findPodWithoutSecret } from './identity.ts';
+import { mustWaitForSlot } from './slots.ts';
 import { snapshotAgentSteps } from './desired/agent-pod.ts';
 import type { ObservedAgent, KeepDataReason, ObservedSnapshot } from './observed.ts';
 import { hasMatchingSnapshot } from './others.ts';
@@ -42,7 +44,6 @@ import {
   isSupersededBy,
   isSnapshotFinished,
   keepsSettingsWhenFinished,
-  findOrDeleteTimeoutMinutes,
   possibleDataLocationOf,
 } from './assess/state.ts';
 
@@ -59,7 +60,8 @@ export async function observeSnapshot(
   const { kube, now } = sources;
   const snapshot = await orAbsent(kube.get(etcdSnapshots, at));
   if (snapshot === undefined) return undefined;
-  const agents = await observeAgents(kube, snapshot);
+  const pods = await listAgentPods(kube, snapshot);
+  const agents = await Promise.all(pods.map((pod) => observeAgent(kube, pod)));
   if (isSnapshotFinished(snapshot))
     return { now: now(), snapshot, agents, members: [], ...(await settingsIfStillNeeded(kube, snapshot)) };
   // A running agent goes on: its snapshot is possibly the last one of this cluster.
@@ -69,9 +71,23 @@ export async function observeSnapshot(
     (await isNamespaceBeingDeleted(kube, at.namespace))
   )
     return { now: now(), snapshot, agents, members: [], isNamespaceEnding: true };
-  const observed = await observeForWork(sources, snapshot, agents);
-  if (await mustWaitForSlot(kube, observed)) return { ...observed, isCrowded: true };
-  return (await isNeededByRestore(kube, observed)) ? { ...observed, isRestored: true } : observed;
+  const forWork = await observeForWork(sources, snapshot, agents);
+  const podWithoutSecret = await findPodWithoutSecret(kube, pods);
+  const observed = {
+    ...forWork,
+    ...(await observeDeletion(kube, forWork)),
+    ...(podWithoutSecret && { podWithoutSecret }),
+  };
+  return { ...observed, ...(await observeWaits(kube, observed)) };
+}
+
+/** What a new agent must wait for. Without its PVC, a deletion needs no agent and so no slot. */
+async function observeWaits(
+  kube: Kube,
+  o: ObservedSnapshot,
+): Promise<Pick<ObservedSnapshot, 'isCrowded' | 'isRestored'>> {
+  if (o.missingClaim === undefined && (await mustWaitForSlot(kube, o))) return { isCrowded: true };
+  return (await isNeededByRestore(kube, o)) ? { isRestored: true } : {};
 }
 
 /** Whether the agent's Pod is being deleted without having succeeded. */
@@ -130,19 +146,28 @@ async function readUsedClaim(
   return volumeClaim && (await orAbsent(kube.get(claimKind, { namespace, name: volumeClaim.claimName })))?.metadata;
 }
 
-/** The number of snapshot agent Pods in a namespace from which no further one starts to find or delete data. */
-const maxAgentsPerNamespace = 8;
-
-/** Whether an agent that finds or deletes snapshot data must wait for the namespace's concurrency limit. */
-async function mustWaitForSlot(kube: Kube, { snapshot, agents, isSought, now }: ObservedSnapshot): Promise<boolean> {
-  if (agents.length > 0 || !(isSought ?? deletesData(snapshot))) return false;
+/** What can end or delay the deletion of a snapshot's data, besides the reasons to keep it. */
+async function observeDeletion(
+  kube: Kube,
+  { snapshot, agents, keeps, now }: ObservedSnapshot,
+): Promise<Pick<ObservedSnapshot, 'missingClaim' | 'waitsForOtherRetry'>> {
+  if (!deletesData(snapshot) || keeps !== undefined) return {};
   const namespace = snapshot.metadata?.namespace ?? '';
-  const { items } = await kube.list(podKind, { namespace, labels: { [labels.name]: snapshotAppName }, cached: true });
-  // A Pod that deletes data has no owner. It stays for ever if somebody removes the finalizer of its EtcdSnapshot.
-  const isRecent = ({ metadata }: Pod): boolean =>
-    now - parseTimeMs(metadata?.creationTimestamp ?? '') < findOrDeleteTimeoutMinutes * 60_000;
-  const isFull = items.filter((pod) => !isTerminating(pod) && isRecent(pod)).length >= maxAgentsPerNamespace;
-  return isFull && (isSnapshotBeingDeleted(snapshot) || !(await isAwaitedByRestore(kube, snapshot, now)));
+  // A Pod that has the PVC mounted can finish its work.
+  const missingClaim = agents.every(({ wait }) => wait !== undefined) && (await findMissingClaim(kube, snapshot));
+  if (typeof missingClaim === 'string') return { missingClaim };
+  if (agents.length > 0 || deletionFailureOf(snapshot) === undefined) return {};
+  const goesFirst = (other: EtcdSnapshot): boolean => retryWaitsFor(snapshot, other, now);
+  const waits = await hasMatchingSnapshot(kube, namespace, `retry ${snapshot.spec.clusterName}`, goesFirst);
+  return waits ? { waitsForOtherRetry: true } : {};
+}
+
+/** The name of the PVC with the data, if it is gone. Only the name counts: another UID can be a restored copy. */
+async function findMissingClaim(kube: Kube, snapshot: EtcdSnapshot): Promise<string | undefined> {
+  const name = possibleDataLocationOf(snapshot)?.destination.volumeClaim?.claimName;
+  if (name === undefined) return undefined;
+  const claim = await orAbsent(kube.get(claimKind, { namespace: snapshot.metadata?.namespace ?? '', name }));
+  return claim === undefined || isTerminating(claim) ? name : undefined;
 }
 
 /** The part of a snapshot's observation that gives its agents their settings and destination restrictions. */
@@ -176,16 +201,14 @@ async function readScheduleIfUnseen(kube: Kube, snapshot: EtcdSnapshot): Promise
     : orAbsentOrForbidden(kube.get(etcdSnapshotSchedules, { namespace, name }));
 }
 
-/** Reads the agent Pods of an EtcdSnapshot, with their state and progress. */
-async function observeAgents(kube: Kube, { metadata }: EtcdSnapshot): Promise<readonly ObservedAgent[]> {
+async function listAgentPods(kube: Kube, { metadata }: EtcdSnapshot): Promise<readonly Pod[]> {
   const { namespace = '', uid = '' } = metadata ?? {};
-  const { items } = await kube.list(podKind, { namespace, labels: { [labels.snapshotUID]: uid } });
-  return Promise.all(
-    items.map(async (pod) =>
-      observeAgentPod(pod, await readLastLogLine(kube, pod, agentContainer), snapshotAgentSteps),
-    ),
-  );
+  return (await kube.list(podKind, { namespace, labels: { [labels.snapshotUID]: uid } })).items;
 }
+
+/** Reads the state and the progress of an agent. */
+const observeAgent = async (kube: Kube, pod: Pod): Promise<ObservedAgent> =>
+  observeAgentPod(pod, await readLastLogLine(kube, pod, agentContainer), snapshotAgentSteps);
 
 /**
  * Why the data must outlive its EtcdSnapshot, if it must. Danger avoided: the backups are deleted together with a

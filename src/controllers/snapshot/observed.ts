@@ -1,7 +1,7 @@
 // One observation of an EtcdSnapshot: everything that a decision can use.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
-import type { ConfigMap, ObjectMeta } from '../../kube/objects.ts';
+import type { ConfigMap, ObjectMeta, Pod } from '../../kube/objects.ts';
 import type { AgentProgram } from '../agent-pod/container.ts';
 import type { ObservedAgent } from '../agent-pod/observed.ts';
 import type { DestinationRestriction } from '../../crd/helpers/destination-policy.ts';
@@ -31,6 +31,12 @@ export interface ObservedSnapshot extends ClockReading {
   readonly isSought?: true;
   /** The namespace has enough agents. Never for a snapshot that is to be taken. */
   readonly isCrowded?: true;
+  /** The deletion has failed, and another one in the same store retries first. */
+  readonly waitsForOtherRetry?: true;
+  /** The data is to be deleted from the PVC with this name, which does not exist or is being deleted. */
+  readonly missingClaim?: string;
+  /** An agent that waits for the Secret with its certificate, which was never created. */
+  readonly podWithoutSecret?: Pod;
   /** The EtcdSnapshot is being deleted, but a restore still needs its data. */
   readonly isRestored?: true;
   /** Kubernetes accepts no new Pod there. */

@@ -3,7 +3,7 @@ import type { SnapshotManifest } from '../../agent/protocol/task.ts';
 import type { EtcdSnapshotStatus } from '../../crd/schema/etcdsnapshot.ts';
 import type { Progress } from '../../crd/schema/progress.ts';
 import type { Reason } from '../../crd/reasons.ts';
-import type { ConfigMap } from '../../kube/objects.ts';
+import type { ConfigMap, Pod } from '../../kube/objects.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
 import type { AgentCertificateRequest } from './identity.ts';
 
@@ -45,6 +45,7 @@ export type SnapshotPlanStep =
   /** Only if no other EtcdSnapshot of the cluster is left. */
   | { readonly kind: 'ForgetSettings'; readonly uid: string }
   | ({ readonly kind: 'CreateAgent'; readonly certificate?: AgentCertificateRequest } & PodVariants)
+  | { readonly kind: 'CreateAgentSecret'; readonly pod: Pod; readonly certificate: AgentCertificateRequest }
   | { readonly kind: 'NoteOrigin'; readonly note: string }
   | { readonly kind: 'NoteSettings'; readonly hash: string }
   | { readonly kind: 'DeleteAgent'; readonly name: string; readonly uid: string };

@@ -108,9 +108,12 @@ const scheduleStatusSchema = object(
     nextScheduleTime: Type.Optional(time('When the next snapshot is due.')),
     active: Type.Optional(list('EtcdSnapshots that are not complete yet.', text('The name.', { maxLength: 63 }), 32)),
     conditions: Type.Optional(
-      list('Ready, Reconciling, Stalled. ForeignEndpoint and ClockSkew only as warnings.', conditionSchema, 16, [
-        'type',
-      ]),
+      list(
+        'Ready, Reconciling, Stalled. ForeignEndpoint, ClockSkew and DeletionFailing only as warnings.',
+        conditionSchema,
+        16,
+        ['type'],
+      ),
     ),
   },
   { default: { observedGeneration: -1 } },

@@ -105,8 +105,11 @@ async function mistakes(evaluationInterval: string, tests: readonly Case[]): Pro
 }
 
 /** The metrics that the operator has of these clusters, by name. They stay the same for so many intervals. */
-async function seriesOf(statuses: Readonly<Record<string, EtcdClusterStatus>>, times: number): Promise<Series[]> {
-  const metrics = createMetrics();
+async function seriesOf(
+  statuses: Readonly<Record<string, EtcdClusterStatus>>,
+  times: number,
+  metrics = createMetrics(),
+): Promise<Series[]> {
   metrics.leading(true);
   for (const [name, status] of Object.entries(statuses)) metrics.cluster(`prod/${name}`, status);
   const lines = (await metrics.registry.metrics()).matchAll(/^(etcd_operator_(?:cluster_|leading)\S*.*) (\S+)$/gm);
@@ -346,6 +349,36 @@ test('an EtcdUser that is not Ready for an hour is reported', async () => {
     promql_expr_test: [firing('55m', []), firing('65m', ['alertname="EtcdUserNotReady", name="refused"'])],
   };
   expect(await mistakes('1m', [test])).toBe('');
+});
+
+test('deletions that fail for an hour, but not those of a short outage', async () => {
+  const failing = (name: string, values: string) => ({
+    series: `etcd_operator_cluster_failing_snapshot_deletions{namespace="prod",name="${name}"}`,
+    values,
+  });
+  const leading = { series: 'etcd_operator_leading', values: '1+0x70' };
+  const input = [failing('locked', '1+1x70'), failing('brief', '2+0x30 stale'), leading];
+  const checks = [firing('55m', []), firing('65m', ['alertname="EtcdSnapshotDeletionFailing", name="locked"'])];
+  expect(await mistakes('1m', [{ interval: '1m', input_series: input, promql_expr_test: checks }])).toBe('');
+});
+
+test('a backup volume with little space or few inodes, for each cluster that writes to it', async () => {
+  const metrics = createMetrics();
+  metrics.history('prod/recorded', { intervalMs: 2_000, delayMs: 0, interruptions: 0, claim: 'full' });
+  for (const claim of ['full', 'files', 'roomy']) metrics.backupVolume('schedule', `prod/${claim}`, claim, claim);
+  const free = { full: [10, 90], files: [90, 10], roomy: [30, 30], foreign: [10, 10] };
+  const volumes = Object.entries(free).flatMap(([claim, [bytes, inodes]]) =>
+    Object.entries({ available_bytes: bytes, capacity_bytes: 100, inodes_free: inodes, inodes: 100 }).map(
+      ([metric, value]) => ({
+        series: `kubelet_volume_stats_${metric}{namespace="prod",persistentvolumeclaim="${claim}"}`,
+        values: `${String(value)}+0x5`,
+      }),
+    ),
+  );
+  const samples = ['recorded', 'full', 'files'].map((name) => `alertname="EtcdBackupVolumeAlmostFull", name="${name}"`);
+  const input = [...(await seriesOf({}, 5, metrics)), ...volumes];
+  const checks = [firing('1m', []), firing('3m', samples)];
+  expect(await mistakes('1m', [{ interval: '1m', input_series: input, promql_expr_test: checks }])).toBe('');
 });
 
 test('each alert fires in a test', () => {

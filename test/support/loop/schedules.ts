@@ -119,8 +119,11 @@ export class ScheduleTestEnv {
 
 /** Runs the EtcdSnapshotSchedule controller on demand. */
 export class ScheduleControllerHarness extends ControllerHarness {
-  constructor(env: ScheduleTestEnv, around?: WriteInterceptor) {
-    const sources = { kube: env.kube, now: () => env.now, skewMs: () => env.operatorSkewMs };
+  constructor(
+    env: Pick<ScheduleTestEnv, 'kube' | 'now'> & { readonly operatorSkewMs?: number },
+    around?: WriteInterceptor,
+  ) {
+    const sources = { kube: env.kube, now: () => env.now, skewMs: () => env.operatorSkewMs ?? 0 };
     super(env, (ports, key) => runReconcile(scheduleController, { ...ports, sources }, key), around);
   }
 

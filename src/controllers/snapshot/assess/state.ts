@@ -80,6 +80,9 @@ export const keepsSettingsWhenFinished = ({ metadata, spec }: EtcdSnapshot): boo
 /** The longest lifetime of an agent Pod that finds or deletes snapshot data. */
 export const findOrDeleteTimeoutMinutes = 15;
 
+/** The longest delay between two attempts of a snapshot's agent. */
+export const maxBackOffMs = 600_000;
+
 /** The number of an EtcdSnapshot's next attempt, from 1. */
 export const nextAttemptNumber = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;
 

@@ -12,7 +12,7 @@ import { snapshotAgentName, snapshotAgentPods, type SnapshotAgentInput } from '.
 import { parseKeptSettings, keptSettingsKey } from '../desired/kept-settings.ts';
 import type { ObservedAgent, ObservedSnapshot } from '../observed.ts';
 import type { AttemptFailure, SnapshotPlan, SnapshotProgress, SnapshotPlanStep } from '../progress.ts';
-import { nextAttemptNumber, deletedAt, hasUnobservedEdit, startedAt } from '../assess/state.ts';
+import { nextAttemptNumber, deletedAt, hasUnobservedEdit, maxBackOffMs, startedAt } from '../assess/state.ts';
 import { hasOtherSettings, withNotedSettings } from './settings.ts';
 
 /** What an agent is to do for a snapshot: how to start it, and what follows its answer. */
@@ -220,7 +220,9 @@ export function planAfterRefusedPod(o: ObservedSnapshot, text: string): Snapshot
  */
 function planBackOff(o: ObservedSnapshot, steps: readonly SnapshotPlanStep[]): SnapshotPlan | undefined {
   const failure = o.snapshot.status?.lastFailure;
-  if (failure === undefined || hasUnobservedEdit(o.snapshot) || o.now >= nextAttemptAt(o, failure)) return undefined;
+  if (failure === undefined || hasUnobservedEdit(o.snapshot)) return undefined;
+  if (o.waitsForOtherRetry === true && !hasOtherSettings(o)) return awaitTurnPlan(failure, steps);
+  if (o.now >= nextAttemptAt(o, failure)) return undefined;
   const failedAt = parseTimeMs(failure.time);
   if (isInFuture(failedAt, o.now) || failedAt < latestPastTime(o.now, startedAt(o.snapshot, o.now))) return undefined;
   if (failedAt <= latestPastTime(o.now, deletedAt(o.snapshot))) return undefined;
@@ -229,8 +231,6 @@ function planBackOff(o: ObservedSnapshot, steps: readonly SnapshotPlanStep[]): S
 
 /** The delay after the first failed attempt of a snapshot's agent. */
 const firstBackOffMs = 10_000;
-/** The longest delay between two attempts of a snapshot's agent. */
-const maxBackOffMs = 600_000;
 
 /**
  * When the next attempt is due. The back-off doubles, but not for a Pod that does not start: that costs neither the
@@ -253,15 +253,22 @@ function failedAttemptPlan(
   failure: AttemptFailure,
   steps: readonly SnapshotPlanStep[],
 ): SnapshotPlan {
-  const reason = knownReason(failure.reason);
   const again = nextAttemptAt(o, failure);
-  const progress: SnapshotProgress = {
-    kind: progressKindOf(reason),
-    reason,
-    message: `Attempt ${String(failure.attempt)} failed: ${failure.message} The next attempt is at ${rfc3339(again)}.`,
-    failure,
-  };
+  const progress = failureProgress(failure, `The next attempt is at ${rfc3339(again)}.`);
   return { progress, steps, againMs: Math.min(Math.max(again - o.now, 0), maxRequeueMs) };
+}
+
+/** The plan of a failed deletion while another one retries. */
+const awaitTurnPlan = (failure: AttemptFailure, steps: readonly SnapshotPlanStep[]): SnapshotPlan => ({
+  progress: failureProgress(failure, 'The failing deletions in this store retry one at a time.'),
+  steps,
+  againMs: maxRequeueMs,
+});
+
+function failureProgress(failure: AttemptFailure, next: string): SnapshotProgress {
+  const reason = knownReason(failure.reason);
+  const message = `Attempt ${String(failure.attempt)} failed: ${failure.message} ${next}`;
+  return { kind: progressKindOf(reason), reason, message, failure };
 }
 
 /** Replaces an unknown reason. The agent has the version of this operator, except during an upgrade. */

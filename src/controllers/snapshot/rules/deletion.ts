@@ -33,6 +33,12 @@ export function planSnapshotDeletion(o: ObservedSnapshot): SnapshotPlan {
       'DeletingSnapshot',
       'The data is deleted when no open restore names this EtcdSnapshot any more.',
     );
+  if (o.missingClaim !== undefined)
+    return planRemoveFinalizer(
+      o,
+      'DeletingSnapshot',
+      `No data is deleted: the PVC ${o.missingClaim} is gone. If its volume was retained, the data is still there.`,
+    );
   return deleteData(o, location);
 }
 
@@ -53,7 +59,15 @@ function deleteData(o: ObservedSnapshot, location: StoredSnapshot['location']): 
     );
   const refused = editedDestination(destination, snapshot) && violationOfEdit(o);
   const ignored = refused === undefined ? '' : `The operator ignores spec.destination: ${refused.cause}. `;
-  return withDestinationEditAdvice(decided, `${ignored}To delete only the object, set \`deletionPolicy\` to Retain.`);
+  return withRetainAdvice(withDestinationEditAdvice(decided, ignored));
+}
+
+/** Appends the way out to the message of a deletion that has a problem. */
+function withRetainAdvice(plan: SnapshotPlan): SnapshotPlan {
+  const { progress } = plan;
+  if (progress === undefined || progress.reason === 'DeletingSnapshot') return plan;
+  const message = `${progress.message} To delete only the object, set \`deletionPolicy\` to Retain.`;
+  return { ...plan, progress: { ...progress, message } };
 }
 
 /** How the EtcdSnapshot's current `spec.destination` violates the destination restrictions, if it does. */

@@ -17,6 +17,7 @@ import { earlierTime, laterTime, isJustCreated, rfc3339 } from '../../../values/
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { chooseSnapshotMember } from '../../agent-pod/member.ts';
 import { snapshotAgentPods } from '../desired/agent-pod.ts';
+import type { AgentCertificateRequest } from '../identity.ts';
 import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';
 import type { HealthyMember, ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
@@ -138,8 +139,21 @@ function planUpload(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   const present = deletionPolicy === 'Delete';
   // Before the first byte is stored: otherwise the EtcdSnapshot could be deleted and leave its data.
   if (present !== hasSnapshotFinalizer(snapshot)) return workingPlan(work, '', [{ kind: 'SetFinalizer', present }]);
-  return planAttempt(o, work);
+  return withMissingSecret(o, planAttempt(o, work));
 }
+
+/** Adds the step that creates the Secret of an agent that waits for it, unless the plan ends that agent. */
+function withMissingSecret(o: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
+  const { podWithoutSecret: pod } = o;
+  if (pod === undefined || plan.steps.length > 0) return plan;
+  return { ...plan, steps: [{ kind: 'CreateAgentSecret', pod, certificate: certificateRequestOf(o) }] };
+}
+
+const certificateRequestOf = (o: ObservedSnapshot): AgentCertificateRequest => ({
+  cluster: o.snapshot.spec.clusterName,
+  startsAt: earlierTime(o),
+  endsAt: laterTime(o) + durationMs(o.snapshot.spec.timeout) + podStartTimeoutMs,
+});
 
 /**
  * Whether a snapshot's destination has changed since its last attempt. It can be the cluster's, whose edit does not
@@ -190,11 +204,7 @@ function planCreateAgent(o: ObservedSnapshot, asked: SnapshotRequest, work: Agen
     return waitingPlan('HeldByCorrupt', 'The members have different data, and no majority has the same.');
   if (program === undefined) return waitingPlan('UnknownImage', 'The operator does not know its own image.');
   const pods = snapshotAgentPods({ snapshot, spec: cluster.spec, program, name, content: work.content, task });
-  const lifetime = {
-    startsAt: earlierTime(o),
-    endsAt: laterTime(o) + durationMs(snapshot.spec.timeout) + podStartTimeoutMs,
-  };
-  const certificate = member.hasTLS ? { certificate: { cluster: snapshot.spec.clusterName, ...lifetime } } : {};
+  const certificate = member.hasTLS ? { certificate: certificateRequestOf(o) } : {};
   const plan = workingPlan(work, '', [{ kind: 'CreateAgent', ...pods, ...certificate }]);
   // Before the first byte is stored: otherwise nothing would say where to look for it.
   const incomplete = locationOf(asked, snapshotObjectNames(task).manifest);

@@ -39,7 +39,7 @@ describe('a minute later, the history is', () => {
       (g) => g.recorderReports({ trouble: { reason: 'StoreRefused', message: 'No deletes.' } }),
     ],
     ['True HistoryOnTime', '', (g) => g.edit({ backup: { history: { interval: '1m' } } }).then(() => stuck(g))],
-    ['False StoreRefused', 'backup.destination. Its own words', (g) => stuck(g, 'StoreRefused')],
+    ['False StoreRefused', 'PVC backups. Its own words', (g) => stuck(g, 'StoreRefused')],
     [
       'False NoBase',
       'Cannot read',

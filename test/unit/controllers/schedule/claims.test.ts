@@ -110,3 +110,14 @@ test('an idle schedule notices that its PVC is gone', async () => {
   env.others.remove(claimKind, claim);
   expect(await isIdle()).toBe(false);
 });
+
+test('a lowered retention frees space while the next run waits behind a snapshot that does not end', async () => {
+  await env.advanceUntil(schedules, '2026-01-04T12:00:00Z', storedOn(await createClaim()));
+  for (const time of ['2026-01-05T02:00:00Z', '2026-01-06T02:00:00Z']) {
+    env.now = Date.parse(time);
+    await schedules.pass();
+  }
+  await env.edit({ retention: { last: 1 } });
+  for (const _ of [1, 2]) await schedules.pass();
+  expect(await env.names()).toEqual(['nightly-20260104-0200', 'nightly-20260105-0200']);
+});

@@ -30,6 +30,11 @@ interface Case {
   readonly deletingSince?: string;
 }
 
+const deletedAt = (time: string): EtcdSnapshot => ({
+  ...taken('01', succeededStatus),
+  metadata: { deletionTimestamp: `2026-01-${time}Z` },
+});
+
 /** The schedule is from noon on January 1. */
 const look = (
   now: string,
@@ -43,7 +48,7 @@ const look = (
   },
   snapshots,
   others: [],
-  ...(deletingSince === undefined ? {} : { deletingSince: Date.parse(`2026-01-${deletingSince}Z`) }),
+  ...(deletingSince === undefined ? {} : { deleting: [deletedAt(deletingSince)] }),
   ...(lacksCluster === true
     ? {}
     : { cluster: { ...clusterWithStore(size), status: { observedGeneration: 1, clusterID, ...startOf(began) } } }),

@@ -5,6 +5,7 @@ import { snapshotFinalizer } from '../../../../src/crd/labels.ts';
 import { crdKind, namespaceKind, podKind, type Kind, type KubeObject } from '../../../../src/kube/objects.ts';
 import {
   at,
+  createDestinationClaim,
   destination,
   failedAnswer,
   SnapshotTestEnv,
@@ -29,6 +30,7 @@ beforeEach(async () => {
   env = new SnapshotTestEnv();
   operator = new SnapshotControllerHarness(env);
   await env.createSurroundings();
+  await createDestinationClaim(env);
   await env.createCluster();
   await env.create({ deletionPolicy: 'Delete' });
   await env.create({}, 'second');

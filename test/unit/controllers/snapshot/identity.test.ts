@@ -100,3 +100,15 @@ test('a Pod whose Secret Kubernetes refuses does not stay, so the next attempt h
   await operator.pass();
   expect(await staying()).toHaveLength(2);
 });
+
+test('a Pod whose creation times out but succeeds gets its Secret at the next reconcile', async () => {
+  const env = await begun();
+  await env.create({}, 'second');
+  const operator = new SnapshotControllerHarness(env);
+  env.kube.fail({ verb: 'create', kind: 'Pod', happens: true, error: new KubeError('Timeout', 'no answer') });
+  for (const _ of [1, 2, 3]) await operator.pass();
+  const { items } = await env.others.list(secretKind, { namespace: at.namespace });
+  const owners = items.flatMap(({ metadata }) => metadata?.ownerReferences ?? []).map(({ uid }) => uid);
+  expect(owners).toEqual((await env.agents()).map(({ metadata }) => metadata?.uid));
+  expect(env.kube.writes.filter(({ kind }) => kind === 'Secret')).toHaveLength(2);
+});

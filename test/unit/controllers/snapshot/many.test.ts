@@ -15,6 +15,7 @@ import { rfc3339 } from '../../../../src/values/time.ts';
 import { agentSource } from '../../../support/builders/agents.ts';
 import {
   at,
+  createDestinationClaim,
   destination,
   SnapshotTestEnv,
   SnapshotControllerHarness,
@@ -33,6 +34,7 @@ let read: string[];
 beforeEach(async () => {
   env = new SnapshotTestEnv();
   await env.createSurroundings();
+  await createDestinationClaim(env);
   await env.createCluster();
   lists = 0;
   read = [];

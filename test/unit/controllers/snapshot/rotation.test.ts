@@ -13,6 +13,7 @@ import { plainTool } from '../../../support/builders/backup-tools.ts';
 import { interceptedKube } from '../../../support/loop/loop.ts';
 import {
   at,
+  createDestinationClaim,
   manifest,
   failedAnswer,
   SnapshotTestEnv,
@@ -37,6 +38,7 @@ beforeEach(async () => {
   env = new SnapshotTestEnv();
   operator = new SnapshotControllerHarness(env);
   await env.createSurroundings();
+  await createDestinationClaim(env);
   await env.createCluster({ destination: old, agent: { serviceAccountName: 'old' } });
   await env.create({ deletionPolicy: 'Delete' });
   await env.create({}, 'second');
@@ -88,6 +90,7 @@ test.each<[Destination, Destination[]]>([
   env = new SnapshotTestEnv();
   operator = new SnapshotControllerHarness(env);
   await env.createSurroundings();
+  await createDestinationClaim(env);
   await env.createCluster({ destination });
   await env.others.create(etcdSnapshots, plainTool(saved));
   expect(await round()).toEqual(tried.map((each) => [each, undefined, undefined]));
@@ -150,7 +153,7 @@ test('a PVC that is missing is not blamed on the settings', async () => {
   const message = '0/1 nodes are available: persistentvolumeclaim "backups" not found. not found';
   await env.setAgentStatus({ conditions: [{ type: 'PodScheduled', status: 'False', message }] });
   await operator.pass();
-  expect((await env.snapshot())?.status?.message).toMatch(/PVC backups[^.]*\.$/);
+  expect((await env.snapshot())?.status?.message).toMatch(/PVC backups[^.]*\. To delete only the object/);
 });
 
 test('a deletion gets the ServiceAccount of today in its first attempt, if the old one is gone', async () => {

@@ -3,6 +3,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import {
   at,
+  createDestinationClaim,
   failedAnswer,
   manifest,
   runningPodStatus,
@@ -29,6 +30,7 @@ beforeEach(async () => {
   env = new SnapshotTestEnv();
   operator = new SnapshotControllerHarness(env);
   await env.createSurroundings();
+  await createDestinationClaim(env);
   await env.createCluster();
   await env.create({ deletionPolicy: 'Delete' });
   await passes(2);

@@ -4,6 +4,7 @@ import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { stopAtWrite } from '../../../support/loop/loop.ts';
 import {
   at,
+  createDestinationClaim,
   destination,
   terminatedContainer,
   manifest,
@@ -21,6 +22,7 @@ beforeEach(async () => {
   env = new SnapshotTestEnv();
   operator = new SnapshotControllerHarness(env);
   await env.createSurroundings();
+  await createDestinationClaim(env);
   await env.createCluster();
 });
 
