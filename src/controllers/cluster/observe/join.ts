@@ -296,6 +296,10 @@ function describeNameConflict({ kind = 'object', metadata }: KubeObject): { obje
 export const retainedObjects = (cluster: ClusterName, reads: KubeReads): readonly RetainedObject[] => [
   ...reads.claims
     .filter((c) => !hasClusterUID(cluster)(c))
-    .map((claim) => retainedClaim(claim, restorePodOf(cluster, reads, claim.metadata?.name ?? ''))),
+    .map((claim) => {
+      const name = claim.metadata?.name ?? '';
+      const ticket = reads.configMaps.find(({ metadata }) => metadata?.name === ticketName(name));
+      return retainedClaim(claim, restorePodOf(cluster, reads, name), ticket);
+    }),
   ...reads.pods.filter((p) => !hasClusterUID(cluster)(p)).map(retainedPod),
 ];

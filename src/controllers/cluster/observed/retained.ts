@@ -1,6 +1,14 @@
 // The PVCs and Pods that an earlier cluster with the same name has left, or that a backup tool has restored. Pure.
+import { veleroRestoreLabel } from '../../../crd/helpers/origin.ts';
 import { inQuorumGate, labels } from '../../../crd/labels.ts';
-import { findPodCondition, hasNoOwner, isInitializing, type Claim, type Pod } from '../../../kube/objects.ts';
+import {
+  findPodCondition,
+  hasNoOwner,
+  isInitializing,
+  type Claim,
+  type ConfigMap,
+  type Pod,
+} from '../../../kube/objects.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { claimFacts } from './claim.ts';
@@ -26,12 +34,16 @@ export interface RetainedObject {
   readonly pending?: true;
   /** A copy of a Pod that had its data in memory. The copy has none. */
   readonly emptyCopy?: true;
+  /** Of a Pod: Velero has created it. */
+  readonly isFromBackup?: true;
+  /** Of a PVC: the UID of the ticket with its name, if that has no owner. */
+  readonly ticketUID?: string;
   /** The Pod that reads the raft log on this PVC. */
   readonly restorePod?: RestorePodFacts;
 }
 
 /** Describes a PVC that is not of this EtcdCluster. */
-export function retainedClaim(claim: Claim, restorePod?: RestorePodFacts): RetainedObject {
+export function retainedClaim(claim: Claim, restorePod?: RestorePodFacts, ticket?: ConfigMap): RetainedObject {
   const { phase, capacity } = claimFacts(claim, undefined);
   return withoutUndefined<RetainedObject>({
     ...commonFacts('Claim', claim),
@@ -39,6 +51,7 @@ export function retainedClaim(claim: Claim, restorePod?: RestorePodFacts): Retai
     volumeLost: phase === 'Lost' || undefined,
     pending: phase === 'Pending' || undefined,
     restorePod,
+    ticketUID: ticket && hasNoOwner(ticket) ? ticket.metadata?.uid : undefined,
   });
 }
 
@@ -46,6 +59,7 @@ export function retainedClaim(claim: Claim, restorePod?: RestorePodFacts): Retai
 export const retainedPod = (pod: Pod): RetainedObject => ({
   ...commonFacts('Pod', pod),
   ...(isInitializing(pod) && { pending: true }),
+  ...(pod.metadata?.labels?.[veleroRestoreLabel] !== undefined && { isFromBackup: true }),
   ...(isEmptyCopy(pod) && { emptyCopy: true }),
 });
 

@@ -20,7 +20,13 @@ import {
   orphanedPods,
   recoverableClaims,
 } from './adoption.ts';
-import { deleteCopiedPods, deleteLogReaders, recoverFromCopies, supersedeCopies } from './copies.ts';
+import {
+  deleteCopiedPods,
+  deleteLogReaders,
+  recoverFromCopies,
+  stopRestoredMembers,
+  supersedeCopies,
+} from './copies.ts';
 import {
   editsBeforeRecovery,
   formatNotAdopted,
@@ -38,10 +44,13 @@ export const retainedRule: Rule = {
     // The notes on the PVCs say which cluster this is, also without the status. Objects with the same cluster ID belong
     // to it: an earlier adoption was interrupted, so it is finished whatever the spec says now.
     const clusterID = latchedClusterID(o);
-    if (clusterID !== undefined) return adoptMembers(o, clusterID) ?? restorePodOwners(o) ?? supersedeCopies(o);
+    if (clusterID !== undefined)
+      return adoptMembers(o, clusterID) ?? stopRestoredMembers(o) ?? restorePodOwners(o) ?? supersedeCopies(o);
     if (o.cluster.status?.bootstrap === undefined) return stallOnLostStatus(o) ?? decideBeforeStart(o);
     // PVCs can also arrive after the EtcdCluster. A standby never starts empty.
-    return areFirstMembersFinal(o) || o.cluster.spec.standby !== undefined ? undefined : decideBeforeStart(o);
+    return areFirstMembersFinal(o) || o.cluster.spec.standby !== undefined
+      ? stopRestoredMembers(o)
+      : decideBeforeStart(o);
   },
 };
 

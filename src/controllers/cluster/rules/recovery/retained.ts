@@ -22,8 +22,14 @@ export function stallForChoice(o: Observed): RuleVerdict {
   if (copies.length === 0) return stallOnUnusable(o);
   return stallOnRetained(
     `the PVCs of an old cluster are copies, which lack later writes and cannot be adopted: ${formatMemberNames(copies)}`,
-    `To continue with the copies, ${editsFor(o, 'Recover')}. To ${otherStart(o)}${bootstrapRestoreOf(o.cluster) === undefined ? '' : ', which can be newer'}, set it to Ignore.`,
+    `To continue with the copies, ${editsFor(o, 'Recover')}. ${otherStartAdvice(o)}`,
   );
+}
+
+function otherStartAdvice(o: Observed): string {
+  if (hasUnusedStore(o))
+    return 'The store can be newer: to start from it, set it to Ignore, and fromBackup.policy to Required. Ignore alone starts empty.';
+  return `To ${otherStart(o)}${bootstrapRestoreOf(o.cluster) === undefined ? '' : ', which can be newer'}, set it to Ignore.`;
 }
 
 /** The edits without which `Recover` cannot use copies. */
@@ -50,28 +56,33 @@ export function stallOnUnusable(o: Observed): RuleVerdict {
   const pods = orphanedPods(o).map(retainedResourceRef);
   const first = pods.length === 0 ? '' : `run ${kubectl(o, `delete ${pods.join(' ')}`)}, and `;
   return stallOnRetained(
-    `the operator cannot take over what the old cluster left: ${formatNotAdopted(o, o.retained)}`,
+    `the operator cannot take over what the old cluster left: ${formatNotAdopted(o, [...new Set([...unreadableCopies(o), ...o.retained])])}`,
     `${otherDataAdvice(o)}To ${otherStart(o)}, ${first}set spec.bootstrap.retainedClaims to Ignore.${storeAdvice(o)}`,
   );
 }
 
-/** A sentence on how to get data all the same: from superseded PVCs, or from copies whose files came late. */
+/** A sentence on how to get data all the same: from copies whose files came late, or from superseded PVCs. */
 function otherDataAdvice(o: Observed): string {
   const removeNote = (pvcs: readonly RetainedObject[], note: string): string =>
     kubectl(o, `annotate pvc ${pvcs.map(({ name }) => name).join(' ')} ${note}-`);
+  const unread = unreadableCopies(o);
+  if (unread.length > 0) return `To read the copies again, run ${removeNote(unread, annotations.lastEntry)}. `;
   const old = o.retained.filter((r) => r.latch.removed === 'Superseded' && !r.deleting);
-  if (old.length > 0) return `To continue with the old data, run ${removeNote(old, annotations.removed)}. `;
-  const unread = o.retained.filter((r) => hasNoLogEntry(r.latch) && whyNoMember(r) === undefined);
-  return unread.length === 0 ? '' : `To read the copies again, run ${removeNote(unread, annotations.lastEntry)}. `;
+  return old.length === 0 ? '' : `To continue with the old data, run ${removeNote(old, annotations.removed)}. `;
 }
 
-/** A sentence on the cluster's own backups, if `Ignore` alone would start without them. */
-function storeAdvice(o: Observed): string {
+/** The PVCs of the last members in which the operator has found no log. They matter more than older PVCs. */
+const unreadableCopies = (o: Observed): readonly RetainedObject[] =>
+  o.retained.filter((r) => hasNoLogEntry(r.latch) && whyNoMember(r) === undefined);
+
+const storeAdvice = (o: Observed): string =>
+  hasUnusedStore(o) ? ' For the data in the store, first set fromBackup.policy there to Required.' : '';
+
+/** Whether the cluster has backups of its own, and `Ignore` alone would start without them. */
+function hasUnusedStore(o: Observed): boolean {
   const { backup, standby, storage } = o.cluster.spec;
   const hasOtherSource = (standby ?? bootstrapRestoreOf(o.cluster)) !== undefined;
-  return backup?.destination === undefined || hasOtherSource || storage.medium === 'Memory'
-    ? ''
-    : ' For the data in the store, first set fromBackup.policy there to Required.';
+  return backup?.destination !== undefined && !hasOtherSource && storage.medium !== 'Memory';
 }
 
 const stallOnRetained = (why: string, action: string): RuleVerdict =>

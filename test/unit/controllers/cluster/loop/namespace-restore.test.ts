@@ -130,6 +130,25 @@ test('empty volumes stall a recovery, and the advice leads to the store', async 
   expect((await env.cluster()).status?.bootstrap?.restore).toBeDefined();
 });
 
+test('beside older PVCs, the stall is still about the empty copies', async () => {
+  const once = await restoreAll(original.env);
+  await choose(once, 'Recover');
+  await finalPlan(once);
+  const { names } = await describeData(once);
+  const plan = await finalPlan(await restoreAll(once, { isEmpty: true }));
+  expect(plan?.message).toContain('empty');
+  expect(commandsIn(plan)).toEqual([expect.stringContaining(`pvc ${names.join(' ')} ${annotations.lastEntry}-`)]);
+});
+
+test('with a store and without fromBackup, the choice names the store, and that way works', async () => {
+  const env = await restoreAll(original.env);
+  await editSpec(env, { backup });
+  expect((await finalPlan(env))?.action).toMatch(/Recover.*newer.*Ignore.*fromBackup.policy to Required/);
+  await editSpec(env, { bootstrap: { retainedClaims: 'Ignore', fromBackup: { policy: 'Required' } } });
+  await finalPlan(env);
+  expect((await env.cluster()).status?.bootstrap?.restore).toBeDefined();
+});
+
 test('copies go before fromBackup, and a wrong choice can be corrected until a member starts', async () => {
   const env = await restoreAll(original.env);
   await editSpec(env, { backup, bootstrap: { fromBackup: { policy: 'IfPresent' } } });
