@@ -253,6 +253,14 @@ test/unit/controllers/cluster/loop/prepared-members.test.ts:
   - a restore in place stops no serving member while a change of the spec fails on its canary
   - prepared members keep no room or quota from a restore or from an old member
   - a member that has started is never deleted as a prepared one
+test/unit/controllers/cluster/loop/restore-settings.test.ts:
+  - a restore in place gives its members no edit that is unproven, while clients can write
+  - a restore in place stops no serving member while a container of a new one cannot be created
+  - a restore in place stops no serving member while a certificate has expired
+  - a corrected spec reaches a first member of a restore that does not come to serve
+test/unit/controllers/cluster/loop/restored-pods.test.ts:
+  - restored Pods of old members do not run beside the cluster
+  - no member is deleted as a restored copy
 test/unit/controllers/cluster/loop/restore-waits.test.ts:
   - a cluster does not start with an older snapshot while a newer one is being found
   - a cluster does not start with an older snapshot while newer ones are still coming back

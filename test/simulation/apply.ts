@@ -69,6 +69,7 @@ const clusterStepEffects: {
   RecordRestore: recordRestore,
   RecordRebalance: recordAttempt,
   ReplaceData: replaceData,
+  EndDeferral: (_, w) => w,
   AbandonRecovery: (_, w) => abandonRecovery(w),
   AdoptClaim: adoptClaim,
   ReleaseClaim: releaseClaim,
@@ -120,6 +121,7 @@ type ClusterStepKind =
   | 'RecordRestore'
   | 'RecordRebalance'
   | 'ReplaceData'
+  | 'EndDeferral'
   | 'AbandonRecovery'
   | 'AdoptClaim'
   | 'ReleaseClaim'

@@ -2875,6 +2875,10 @@ spec:
                   type: string
                   maxLength: 262144
                   description: The settings of Pods in the last spec with which all members ran, as JSON. Lost Pods get them until a change of the spec is known to work.
+                deferredSpecHash:
+                  type: string
+                  maxLength: 64
+                  description: "While the members of a restore start with lastSettings: the hash of the edit that waits."
                 downgrade:
                   type: string
                   maxLength: 32

@@ -344,9 +344,11 @@ function restorePreparationProgress(o: ObservedOperation, { spec, status }: Etcd
   const kept = 'The old members stay until the restored data is complete.';
   if (spec.size === 0) return inProgress('ClusterHibernated', `${kept} The restore begins when you set spec.size.`);
   const { plan } = status ?? {};
-  const own = [plan, ...(plan?.also ?? [])].find((each) => each !== undefined && isOfRestore(each.reason));
+  const all = [plan, ...(plan?.also ?? [])].filter((each) => each !== undefined);
+  const own = all.find(({ reason }) => isOfRestore(reason)) ?? all.find(({ reason }) => holdsBackRestore.has(reason));
   if (own === undefined) return inProgress('RestoringSnapshot', kept);
-  const message = [kept, own.message, own === plan ? plan.next : undefined, own.action]
+  const state = own.reason === 'InvalidSpec' ? 'The restore waits until you correct the spec.' : kept;
+  const message = [state, own.message, own === plan ? plan.next : undefined, own.action]
     .filter((text) => text !== undefined)
     .join(' ');
   return {
@@ -356,6 +358,9 @@ function restorePreparationProgress(o: ObservedOperation, { spec, status }: Etcd
     measured: own.progress,
   };
 }
+
+/** Reasons that can have other subjects too. They are those of the restore if the plan has no other for it. */
+const holdsBackRestore = new Set(['InvalidSpec', 'NewMemberStuck', 'WrongSecret', 'WaitingForCertificates']);
 
 /**
  * Whether a Restore operation that waits for this reason needs a person to act.

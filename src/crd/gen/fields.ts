@@ -521,6 +521,7 @@ export const fields = {
     'status.trial.member',
     'status.trial.specHash',
     'status.lastSettings',
+    'status.deferredSpecHash',
     'status.downgrade',
     'status.plan',
     'status.plan.kind',

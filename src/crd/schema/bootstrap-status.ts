@@ -59,3 +59,7 @@ export const restoreStatusSchema = object(
     bootstrap: bootstrapStatusSchema,
   },
 );
+
+export const deferredSpecHashSchema = Type.Optional(
+  text('While the members of a restore start with lastSettings: the hash of the edit that waits.', { maxLength: 64 }),
+);

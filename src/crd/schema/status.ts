@@ -1,7 +1,7 @@
 // The schema of `status`. Words such as reasons and phases are not enumerated, so that an older CRD never refuses a
 // newer report.
 import { Type, type Static } from '@sinclair/typebox';
-import { bootstrapStatusSchema, restoreStatusSchema } from './bootstrap-status.ts';
+import { bootstrapStatusSchema, deferredSpecHashSchema, restoreStatusSchema } from './bootstrap-status.ts';
 import { checkNoteSchema } from './check.ts';
 import { backupStatusSchema, historyIntegrityFields } from './history.ts';
 import { messages } from './messages.ts';
@@ -291,6 +291,7 @@ export const clusterStatusSchema = object(
         { maxLength: 262_144 },
       ),
     ),
+    deferredSpecHash: deferredSpecHashSchema,
     downgrade: Type.Optional(
       text('The minor version of the downgrade that this operator has enabled.', { maxLength: 32 }),
     ),

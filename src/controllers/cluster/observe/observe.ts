@@ -67,6 +67,7 @@ import {
 } from './what-to-read.ts';
 import { claimFacts } from '../observed/claim.ts';
 import { grownSizeOf } from '../observed/grown-size.ts';
+import { withoutDeferredEdit } from '../observed/last-good-spec.ts';
 import { latchOf } from '../observed/latch.ts';
 import { isActRefused } from '../observed/refusals.ts';
 import { retainedClaim } from '../observed/retained.ts';
@@ -74,6 +75,7 @@ import { observeRestartSlot } from './restart-slot.ts';
 import { needsRaftMetrics } from '../assess/degraded/samples.ts';
 import { withCarriedOverFacts, withFailedRestore } from './carried-over.ts';
 import { observeLookups } from './lookups.ts';
+import { observeMissingVariable } from './restore/variables.ts';
 import { splitPrepared } from './restore/prepared.ts';
 
 /** The result of observing a cluster, with the raw reads that it was made from. */
@@ -97,7 +99,7 @@ export async function observeCluster(
   const found =
     context.reads ?? (await observeLabelled(sources.kube, at, consistent !== true, sources.operations, reused));
   if (found === undefined || 'denied' in found) return found;
-  const labelled = { ...found, cluster: withKnownSpec(withEffectiveSize(found), context.last) };
+  const labelled = { ...found, cluster: withKnownSpec(withEffectiveSpec(found), context.last) };
   try {
     outdated.throwIfAborted();
     const observation = await Promise.race([observeAll(sources, labelled, context), rejectOnAbort(outdated)]);
@@ -123,6 +125,7 @@ export async function observeCluster(
       ...left,
       ...progress,
       ...lookups,
+      ...(await observeMissingVariable(sources.kube, compared, labelled.pods)),
     };
     const agents = await observeSnapshotAgents(sources.kube, observed);
     const wal = await observeWAL(sources.etcd, observation.asked, observed, context.last?.wal);
@@ -138,14 +141,15 @@ export async function observeCluster(
 }
 
 /**
- * The EtcdCluster with the size that its volumes have grown to as the storage size in its spec, so that all rules see
- * that size.
+ * The EtcdCluster with the spec that all rules see: it has the size that the volumes have grown to, and lacks an edit
+ * that a restore defers.
  */
-export function withEffectiveSize({ cluster, claims }: LabelledObjects): EtcdCluster {
+export function withEffectiveSpec({ cluster, claims }: LabelledObjects): EtcdCluster {
   const isOwn = hasClusterUID(clusterNameOf(cluster, ''));
   const retained = claims.filter((claim) => !isOwn(claim)).map((claim) => retainedClaim(claim));
   const members = claims.filter(isOwn).map((claim) => ({ latch: latchOf(claim), claim: claimFacts(claim, undefined) }));
-  return { ...cluster, spec: withGrownSize(cluster.spec, grownSizeOf({ cluster, members, retained })) };
+  const spec = withGrownSize(cluster.spec, grownSizeOf({ cluster, members, retained }));
+  return withoutDeferredEdit({ ...cluster, spec });
 }
 
 /**

@@ -14,6 +14,7 @@ import type { Latch } from './latch.ts';
 import { unreservedMetadata, orphanFacts, type LabelsAndAnnotations } from './metadata.ts';
 import type { PodFacts } from './pod.ts';
 import type { RestorePodFacts } from './restore/restore.ts';
+import type { UncreatedContainer } from './restore/uncreated.ts';
 
 /**
  * What a reconcile sees of one member: its Kubernetes objects, the facts recorded on them (latch), its entry in etcd's
@@ -55,6 +56,8 @@ export interface PreparedMember extends ObservedMember {
   readonly token: string;
   /** The Pod can get only one node. */
   readonly isPinned: boolean;
+  /** A container beside etcd that the kubelet has not created. Absent if it has created all. */
+  readonly uncreated?: UncreatedContainer;
 }
 
 // The Service of a member, which keeps the address that its peers use.

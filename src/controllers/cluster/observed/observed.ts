@@ -131,6 +131,8 @@ export interface Observed extends ClockReading {
    * there are none.
    */
   readonly prepared?: readonly PreparedMember[];
+  /** Why the kubelet will not find a variable of etcd in the prepared Pod of `successor`. Absent if it finds all. */
+  readonly missingVariable?: string;
   /** Absent for a cluster without `standby`. */
   readonly standby?: StandbyFacts;
   /** Absent without `spec.standby`. */

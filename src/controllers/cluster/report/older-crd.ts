@@ -15,6 +15,7 @@ export function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus
   deleteFields([older], 'externalEndpoints', 'nodePort', 'grownSize', 'networkPolicy');
   deleteFields([older], 'highestRaftIndex', 'highestRevision', 'revisionFromClock', 'originalUID');
   deleteFields([older], 'nodeFailuresTolerated', 'zoneFailuresTolerated', 'rebalance');
+  deleteFields([older], 'deferredSpecHash');
   deleteFields(older.members ?? [], 'degraded', 'zone');
   deleteFields([older.rollout], 'hop');
   deleteFields([older.standby], 'leaderCheck');

@@ -105,10 +105,15 @@ function plannedStepStatus(o: Observed, plan: Plan): StepStatus | undefined {
  * snapshot changes that.
  */
 function identityStatusOf(o: Observed, plan: Plan): IdentityStatus {
-  const { bootstrap, restore, recoveries } = o.cluster.status ?? {};
-  const before = { clusterID: latchedClusterID(o), bootstrap, restore, recoveries: recoveriesOf(o) };
+  const { bootstrap, restore, deferredSpecHash } = o.cluster.status ?? {};
+  const before = { clusterID: latchedClusterID(o), bootstrap, restore, recoveries: recoveriesOf(o), deferredSpecHash };
   const [first] = stepsOf(plan);
-  if (first === undefined) return before;
+  return first === undefined ? before : identityAfterStep(o, before, first, plan);
+}
+
+function identityAfterStep(o: Observed, before: IdentityStatus, first: Step, plan: Plan): IdentityStatus {
+  const { recoveries } = o.cluster.status ?? {};
+  if (first.kind === 'EndDeferral') return { ...before, deferredSpecHash: undefined };
   if (first.kind === 'RecordRestore') return { ...before, restore: first.restore };
   if (first.kind === 'ReplaceData') return identityAfterDataReplacement(first, recoveries);
   if (first.kind === 'AbandonRecovery') return identityBeforeLastRecovery(recoveries);
@@ -135,9 +140,9 @@ function identityAfterNewBootstrap({ cluster, now }: Observed, bootstrap: Identi
  * dropped.
  */
 const identityAfterDataReplacement = (
-  { bootstrap, recovery }: Extract<Step, { kind: 'ReplaceData' }>,
+  { bootstrap, recovery, deferredSpecHash }: Extract<Step, { kind: 'ReplaceData' }>,
   recoveries: EtcdClusterStatus['recoveries'] = [],
-): IdentityStatus => ({ bootstrap, recoveries: [...recoveries, recovery].slice(-16) });
+): IdentityStatus => ({ bootstrap, deferredSpecHash, recoveries: [...recoveries, recovery].slice(-16) });
 
 /**
  * The identity fields after an abandoned recovery. The list stays also if it is empty: the CRD accepts the loss of
@@ -150,7 +155,8 @@ const identityBeforeLastRecovery = (recoveries: EtcdClusterStatus['recoveries'] 
 
 /** The status fields that say which etcd cluster this is, and where its data came from. */
 type IdentityStatus = {
-  readonly [K in 'clusterID' | 'bootstrap' | 'restore' | 'recoveries']?: EtcdClusterStatus[K] | undefined;
+  readonly [K in 'clusterID' | 'bootstrap' | 'restore' | 'recoveries' | 'deferredSpecHash']?:
+    EtcdClusterStatus[K] | undefined;
 };
 
 /** The status fields that record what the first step of the plan begins. */

@@ -18,7 +18,14 @@ export type ClusterStep =
   | { readonly kind: 'RecordRestore'; readonly restore?: RestoreStatus }
   | { readonly kind: 'RecordRebalance'; readonly attempt: RebalanceAttempt }
   /** From now on, `bootstrap` says what the cluster is. The etcd cluster that `recovery` names ends. */
-  | { readonly kind: 'ReplaceData'; readonly bootstrap: Bootstrap; readonly recovery: RecoveryStatus }
+  | {
+      readonly kind: 'ReplaceData';
+      readonly bootstrap: Bootstrap;
+      readonly recovery: RecoveryStatus;
+      readonly deferredSpecHash?: string | undefined;
+    }
+  /** The current spec counts again, instead of `status.lastSettings`. */
+  | { readonly kind: 'EndDeferral' }
   /** The last recovery never gets a new etcd cluster. The status has the old cluster ID again. */
   | { readonly kind: 'AbandonRecovery' }
   /** Default of `finalizer`: the one with which the PVCs are deleted before the EtcdCluster is. */
@@ -51,6 +58,11 @@ export const clusterSteps: StepDefinitions<ClusterStep> = {
     describe: ({ recovery: { clusterID } }) =>
       `notes in the status that the data of the etcd cluster ${clusterID} is replaced`,
     target: ({ bootstrap }) => bootstrap.members.join(','),
+  },
+  EndDeferral: {
+    execute: () => Promise.resolve(),
+    describe: () => 'deletes status.deferredSpecHash',
+    target: () => 'spec',
   },
   AbandonRecovery: {
     isFinal: () => true,

@@ -18,6 +18,7 @@ import { awaitsLeader, isHealthy, isOnDeadNode, isVoter, voters } from '../membe
 import { isBehindSpec, isOutdated } from '../outdated.ts';
 import { areSidecarsProven } from '../sidecars.ts';
 import { authTokenOf, pinnedAuthToken, withAuthToken } from '../auth/token-type.ts';
+import { haveAllCertificates } from '../tls/tls.ts';
 import { specProblems } from '../wanted.ts';
 
 /** `status.trial`: the canary member that gets a changed spec first, and the hash of that spec. */
@@ -149,7 +150,8 @@ function changedFields(o: Observed): readonly string[] {
  */
 export function serializeLastGoodSpec(o: Observed): string | undefined {
   const isProven = voters(o).length > 0 && voters(o).every((m) => works(o, m) && !isBehindSpec(o, m));
-  return isProven && specProblems(o).length === 0
+  // Until the certificates exist, no member is behind a spec that turns TLS on.
+  return isProven && haveAllCertificates(o) && specProblems(o).length === 0
     ? JSON.stringify(pickPodSpecFields(o.cluster.spec))
     : o.cluster.status?.lastSettings;
 }

@@ -1,9 +1,11 @@
 // Separates the objects of prepared members from all others, so that only their own rules see them. Pure.
 import { annotations, labels } from '../../../../crd/labels.ts';
 import type { KubeObject } from '../../../../kube/objects.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { restorePodName, ticketName, type ClusterName } from '../../desired/names.ts';
 import { latchOf } from '../../observed/latch.ts';
 import type { PreparedMember } from '../../observed/member.ts';
+import { uncreatedContainerOf } from '../../observed/restore/uncreated.ts';
 import { findMemberClaim, hasClusterUID, isOwned, joinUnlistedMember } from '../join.ts';
 import type { KubeReads } from '../kube.ts';
 
@@ -35,6 +37,7 @@ export function splitPrepared(
       ...joinUnlistedMember(cluster, { name, pod, claim, service }, reads),
       token: tokenOf(claim) ?? tokenOf(pod) ?? '',
       isPinned: pod?.metadata?.annotations?.[annotations.pinnedTo] !== undefined,
+      ...withoutUndefined({ uncreated: pod && uncreatedContainerOf(pod) }),
     };
   });
   const others = {

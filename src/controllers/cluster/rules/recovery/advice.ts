@@ -2,12 +2,15 @@
 import { isNewerFormatMessage } from '../../../../agent/protocol/newer-format.ts';
 import { editDestinationAdvice } from '../../../../crd/helpers/same-store.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
+import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { minors } from '../../../../etcd/versions.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { RestorePodFacts } from '../../observed/restore/restore.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { clusterResourceRef, createOperationCommand, kubectl, listBackupsCommand } from '../shared/commands.ts';
+import { hasUnprovenEdit, rollOutAdvice, withProvenSpec } from './deferred-edit.ts';
 import { isRestoringFromBackup } from './from-backup.ts';
 
 /**
@@ -21,7 +24,22 @@ export const restoreFailureAdvice = (
 ): string =>
   isRestoringFromBackup(o)
     ? fromBackupAdvice(o, pod.reason)
-    : `${requestedRestoreAdvice(o, pod, record)} ${correct}`.trim();
+    : `${needsUnprovenEdit(o, pod) ? rollOutAdvice(o) : requestedRestoreAdvice(o, pod, record)} ${correct}`.trim();
+
+/** The settings whose change can end each failure of a restore Pod. */
+const curesByReason: Readonly<Partial<Record<Reason, (spec: EtcdClusterSpec) => unknown>>> = {
+  SnapshotTooNew: ({ version }) => version,
+  VolumeTooSmall: ({ etcd }) => etcd.backendQuota,
+  SnapshotHasAuth: ({ tls }) => tls,
+  OutOfMemory: ({ resources }) => resources,
+};
+
+function needsUnprovenEdit(o: Observed, { reason }: RestorePodFacts): boolean {
+  // Without a reason of the agent, the Pod has not started.
+  if (reason === undefined) return hasUnprovenEdit(o);
+  const cureOf = curesByReason[reason];
+  return cureOf !== undefined && !deepEqual(cureOf(o.cluster.spec), cureOf(withProvenSpec(o).cluster.spec));
+}
 
 function requestedRestoreAdvice(
   o: Observed,

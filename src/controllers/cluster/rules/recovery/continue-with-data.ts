@@ -19,6 +19,7 @@ import { unusedMemberNames } from '../../steps/member.ts';
 import { bootstrapSettingsOf } from '../membership/new-members.ts';
 import type { RecoveryDecision } from '../outages/quorum-loss.ts';
 import { act, type RuleVerdict } from '../shared/rule.ts';
+import { deferralOf, withProvenSpec } from './deferred-edit.ts';
 import { versionOfData, versionToRecover } from './recovery-version.ts';
 import { stallOnUnknownAgentImage, waitForCertificates } from './restore.ts';
 
@@ -58,12 +59,13 @@ export function recoverFromSurvivors(
 ): RuleVerdict {
   const impact = 'The cluster does not continue with the data that is left';
   if (o.restore?.program === undefined) return stallOnUnknownAgentImage(impact, []);
-  const waiting = waitForCertificates(o, targetTLS(o), impact);
+  const proven = withProvenSpec(o);
+  const waiting = waitForCertificates(o, targetTLS(proven), impact);
   if (waiting !== undefined) return waiting;
   const time = rfc3339(o.now);
   const survivors = recoverySourcesOf(o, decision);
   const bootstrap = {
-    ...recoveryBootstrap(o, survivors, restore),
+    ...recoveryBootstrap(proven, survivors, restore),
     // Half of the voters share a member with each quorum.
     ...(restore && { minSurvivors: Math.ceil(presumedVoters(o).length / 2) }),
   };
@@ -71,7 +73,7 @@ export function recoverFromSurvivors(
   const recovery = withoutUndefined({ clusterID, operation, operationUID, time, givenUp: givenUp && [...givenUp] });
   const why = restore === undefined ? 'Quorum is lost.' : 'Only the members have the newest writes.';
   return act('RecoveringQuorum', `${why} The cluster continues with the data of ${formatMemberNames(survivors)}.`, [
-    { kind: 'ReplaceData', bootstrap, recovery },
+    { kind: 'ReplaceData', bootstrap, recovery, ...deferralOf(o) },
   ]);
 }
 

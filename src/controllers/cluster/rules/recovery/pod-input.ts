@@ -12,6 +12,7 @@ import type { RestorePodInput, RestoreTerms } from '../../desired/restore-pod.ts
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
+import { withProvenSpec } from './deferred-edit.ts';
 import { isRestoringFromBackup } from './from-backup.ts';
 import { lineageOf } from './newest.ts';
 
@@ -24,7 +25,7 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
   const { restore, token, version } = record;
   if (program === undefined) return undefined;
   const cluster = clusterName(o);
-  const spec = specForMember(o, m);
+  const spec = specForMember(withProvenSpec(o), m);
   const { recoveries = [], highestRaftIndex: replacedIndex, highestRevision } = o.cluster.status ?? {};
   const replaced = recoveries.length;
   const place = { member: m.name, peerURL: m.peerURL, replaced, replacedIndex, needsAuth: needsAuthInData(o.cluster) };

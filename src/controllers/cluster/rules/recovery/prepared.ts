@@ -18,6 +18,7 @@ import type { Bootstrap } from '../../steps/cluster.ts';
 import { createMembersSteps, createPodStep } from '../../steps/member.ts';
 import type { Step } from '../../steps/step.ts';
 import { unschedulableMembers } from '../membership/new-members.ts';
+import { withProvenSpec } from './deferred-edit.ts';
 
 /** A restore or quorum recovery whose etcd cluster has not started yet. */
 export interface Preparation {
@@ -89,7 +90,7 @@ export const isRoomNeeded = (o: Observed): boolean =>
  * shape the new Pods: the restored data has other users, for example.
  */
 function asNewCluster(observed: Observed, { first, joining }: Preparation): Observed {
-  const { auth: _, ...o } = observed;
+  const { auth: _, ...o } = withProvenSpec(observed);
   const { clusterID: __, ...status } = o.cluster.status ?? { observedGeneration: -1 };
   const membership = { known: false, why: 'the new cluster has not started' } as const;
   return { ...o, cluster: { ...o.cluster, status }, members: [first, ...joining], membership };

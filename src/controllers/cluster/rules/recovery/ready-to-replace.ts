@@ -1,33 +1,111 @@
 // What a restore in place waits for when its data is complete, while the old members still serve. Pure.
 // Danger avoided: the old members stop for a new one that is slow to start, or that never starts.
 import { isQuotaRefusal } from '../../../../errors.ts';
+import type { MemberTLS } from '../../../../etcd/tls-arguments.ts';
+import { rfc3339 } from '../../../../values/time.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { memberProblem } from '../../assess/diagnosis/messages.ts';
 import { awaits } from '../../assess/diagnosis/server.ts';
+import { presumedVoters } from '../../assess/members.ts';
 import { formatChangedFields, trialOf } from '../../assess/rollout/trial.ts';
-import type { ObservedMember } from '../../observed/member.ts';
+import { targetTLS } from '../../assess/tls/tls.ts';
+import { specProblems } from '../../assess/wanted.ts';
+import { notedTLS, usesTLS, wantedTLS } from '../../desired/tls.ts';
+import type { ObservedMember, PreparedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { hasTimerLasted, timer } from '../../observed/timers.ts';
-import { kubectl } from '../shared/commands.ts';
+import { clusterResourceRef, kubectl } from '../shared/commands.ts';
 import { act, stalled, withLowPriority, type Held, type RuleVerdict } from '../shared/rule.ts';
 import { explainStuckPods } from '../shared/terminating.ts';
+import { canClientsWrite, hasUnprovenEdit, rollOutAdvice, rollOutNowCommand, withProvenSpec } from './deferred-edit.ts';
 import { preparationOf, type Preparation, firstPodRefusal, isRoomNeeded, prepareFirstPodStep } from './prepared.ts';
-import { waitForData, type RestoreContext } from './restore.ts';
+import { versionOfData } from './recovery-version.ts';
+import { waitForCertificates, waitForData, type RestoreContext } from './restore.ts';
+
+/** Undefined when nothing that the operator can see speaks against the start of the new members. */
+export function waitUntilMembersCanStart(
+  o: Observed,
+  context: RestoreContext,
+  { latch }: ObservedMember,
+): RuleVerdict | undefined {
+  return (
+    waitForCertificates(o, notedTLS(latch), context.impact) ??
+    stallOnExpiredCertificate(o, context, notedTLS(latch)) ??
+    waitForProvenSpec(o, context) ??
+    waitForValidSettings(o, context) ??
+    stallOnUncreatedContainer(o, context) ??
+    waitForFirstPod(o, context)
+  );
+}
+
+/** The last checks before a restore takes the data from the old members. That data has their newest version. */
+export function waitUntilDataCanMove(o: Observed, context: RestoreContext): Held | undefined {
+  const proven = withProvenSpec(o);
+  const own = versionOfData(presumedVoters(o));
+  const needsEdit = hasUnprovenEdit(o) && (proven.cluster.spec.version ?? own) !== own;
+  return (
+    stallOnExpiredCertificate(o, context, targetTLS(proven)) ??
+    waitForProvenSpec(o, context) ??
+    (needsEdit ? waitForRollout(o, context, `the data needs etcd ${own ?? ''}`) : undefined)
+  );
+}
+
+/** Other fields can depend on the edit, as `auth` does on `tls`. */
+export function waitForValidSettings(o: Observed, context: RestoreContext): Held | undefined {
+  const proven = withProvenSpec(o);
+  const [had, wants] = [proven, o].map(({ cluster }) => wantedTLS(cluster.spec).client !== 'Off');
+  const lacksTLS = o.cluster.spec.auth?.enabled === true && had !== wants && wants === true;
+  return hasUnprovenEdit(o) && (lacksTLS || specProblems(proven).length > 0)
+    ? waitForRollout(o, context, 'the last settings no longer fit the cluster')
+    : undefined;
+}
+
+function waitForRollout(o: Observed, context: RestoreContext, why: string): Held {
+  const message = `${context.impact}: ${why}, and not all members have the current spec.`;
+  return rollOutNowCommand(o) === undefined
+    ? waitForData({ ...context, next: rollOutAdvice(o) }, message)
+    : stalled('RestoreFailed', message, { action: rollOutAdvice(o) });
+}
+
+/** The open connections of the old members outlive a certificate. New members could open none. */
+function stallOnExpiredCertificate(o: Observed, { impact }: RestoreContext, tls: MemberTLS): Held | undefined {
+  const { endsAt = Infinity, peerTrust } = o.certificates ?? {};
+  const end = Math.min(endsAt, peerTrust?.endsAt ?? Infinity);
+  if (!usesTLS(tls) || o.now < end || !canClientsWrite(o)) return undefined;
+  return stalled('WrongSecret', `${impact}: a certificate that the new members need has expired at ${rfc3339(end)}.`, {
+    next: 'The operator stops no old member until it is renewed.',
+    action: `Renew the certificate. ${kubectl(o, `describe ${clusterResourceRef(o)}`)} names it.`,
+  });
+}
+
+/** Stalls if the kubelet cannot create a container of a prepared Pod, or could not once it has the ticket. */
+function stallOnUncreatedContainer(o: Observed, context: RestoreContext): Held | undefined {
+  const { firstPrepared, joining = [] } = preparationOf(o) ?? {};
+  if (firstPrepared === undefined || !canClientsWrite(o)) return undefined;
+  const problemOf = (m: PreparedMember): string | undefined => {
+    if (m.pod?.deleting !== false) return undefined;
+    if (diagnose(o, m).server.state === 'blocked') return memberProblem(o, m);
+    if (m.uncreated?.problem !== undefined) return `its container ${m.uncreated.name}: ${m.uncreated.problem}`;
+    return m === firstPrepared ? o.missingVariable : undefined;
+  };
+  const stuck = [firstPrepared, ...joining].find((m) => problemOf(m) !== undefined);
+  return stuck && stallOnPod(o, context, stuck, problemOf(stuck) ?? '');
+}
 
 /**
- * Waits while a changed spec has not worked on its canary: all new members would get it. A prepared Pod does not show
- * that, because its etcd does not run. Without a quorum, no client is left to protect.
+ * Waits while a changed spec has not worked on its canary, which can have changed the version of the data. Without a
+ * quorum, no client is left to protect.
  */
-export function waitForProvenSpec(o: Observed, context: RestoreContext): Held | undefined {
+function waitForProvenSpec(o: Observed, context: RestoreContext): Held | undefined {
   const trial = o.membership.known ? trialOf(o) : undefined;
   if (trial === undefined) return undefined;
-  const message = `${context.impact}: the new members would get a change that does not work on ${trial.member} yet.`;
+  const message = `${context.impact}: a change of the spec does not work on ${trial.member} yet.`;
   const next = `The old members stop when it works, or when you revert ${formatChangedFields(o)}.`;
   return waitForData({ ...context, next }, message);
 }
 
 /** Waits until the Pod of the restored member lacks only its ticket, or the room or quota of the old members. */
-export function waitForFirstPod(o: Observed, context: RestoreContext): RuleVerdict | undefined {
+function waitForFirstPod(o: Observed, context: RestoreContext): RuleVerdict | undefined {
   const preparation = preparationOf(o);
   if (preparation === undefined) return undefined;
   const { first, firstPrepared: m } = preparation;
@@ -35,10 +113,22 @@ export function waitForFirstPod(o: Observed, context: RestoreContext): RuleVerdi
   const waiting = waitForData({ ...context, next }, `The data is complete. The Pod of ${first.name} is starting.`);
   if (m?.pod === undefined) return waitForCreation(o, preparation, waiting);
   if (m.pod.deleting) return { ...waiting, ...explainStuckPods(o, [m]) };
+  if (isPrepared(o, m)) return undefined;
   const { server } = diagnose(o, m);
+  const isOnItsWay = server.state === 'waiting' && !server.isOverdue && server.obstacle === undefined;
+  return isOnItsWay ? waiting : stallOnFirstPod(o, context, m);
+}
+
+/** The causes in a message of the scheduler that can end with the Pods of the old members. */
+const lackOfRoom =
+  /insufficient|too many pods|anti-affinity|spread constraints(?! \(missing)|free ports|volume count|free storage/i;
+
+function isPrepared(o: Observed, m: PreparedMember): boolean {
+  const { server } = diagnose(o, m);
+  if (awaits(server, 'ticket')) return m.uncreated === undefined || !canClientsWrite(o);
+  if (awaits(server, 'node')) return lackOfRoom.test(memberProblem(o, m)) || !canClientsWrite(o);
   // A Pod that has ended before its start was refused by the kubelet, for lack of room.
-  if (awaits(server, 'ticket') || awaits(server, 'node') || m.pod.finished) return undefined;
-  return server.state === 'waiting' && !server.isOverdue ? waiting : stallOnFirstPod(o, context, m);
+  return m.pod?.finished === true;
 }
 
 /** How long the quiet rule `preparation` can fail to create the Pod without a refusal, as with a broken webhook. */
@@ -55,10 +145,18 @@ function waitForCreation(o: Observed, preparation: Preparation, waiting: Held): 
 }
 
 /** Without a quorum, a Pod that makes no progress does not hold the restore: it can need a disk slot or an address. */
-function stallOnFirstPod(o: Observed, { impact }: RestoreContext, m: ObservedMember): Held | undefined {
+function stallOnFirstPod(o: Observed, context: RestoreContext, m: PreparedMember): Held | undefined {
   if (diagnose(o, m).server.state === 'waiting' && !o.membership.known) return undefined;
-  return stalled('NewMemberStuck', `${impact}: ${m.name} does not start (${memberProblem(o, m)}).`, {
-    next: 'The operator stops no old member before that.',
-    action: `Correct the spec, or what the Pod waits for: ${kubectl(o, `describe pod ${m.name}`)}.`,
-  });
+  const lacking = awaits(diagnose(o, m).server, 'ticket') ? m.uncreated : undefined;
+  return stallOnPod(o, context, m, lacking ? `its container ${lacking.name} is not created` : memberProblem(o, m));
 }
+
+/** A Pod keeps what admission has added to it, so only a new one shows that a policy is corrected. */
+const stallOnPod = (o: Observed, { impact }: RestoreContext, { name }: ObservedMember, problem: string): Held =>
+  stalled('NewMemberStuck', `${impact}: ${name} does not start (${problem}).`, {
+    next: 'The operator stops no old member before that.',
+    action:
+      `Correct the spec, or what the Pod waits for: ${kubectl(o, `describe pod ${name}`)}. ` +
+      (hasUnprovenEdit(o) ? `${rollOutAdvice(o)} ` : '') +
+      `For a changed admission policy, run ${kubectl(o, `delete pod ${name}`)}.`,
+  });

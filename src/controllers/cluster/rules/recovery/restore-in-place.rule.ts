@@ -16,7 +16,6 @@ import { clusterName, isFormerMember, isRecovering, wasKnown } from '../../asses
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import { memberLabels } from '../../desired/names.ts';
-import { notedTLS } from '../../desired/tls.ts';
 import { noLogEntry, isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -48,15 +47,15 @@ import {
 } from '../shared/rule.ts';
 import { explainStuckPods } from '../shared/terminating.ts';
 import { recoverFromSurvivors } from './continue-with-data.ts';
+import { deferralOf, withProvenSpec } from './deferred-edit.ts';
 import { handleLostVolumes } from './lost-volumes.ts';
 import { isRestoreToOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from './newest.ts';
 import { readRaftLogs } from './raft-logs.ts';
-import { waitForFirstPod, waitForProvenSpec } from './ready-to-replace.ts';
+import { waitForValidSettings, waitUntilDataCanMove, waitUntilMembersCanStart } from './ready-to-replace.ts';
 import {
   isOfDeletedSnapshot,
   restoreData,
   snapshotRecreatedMessage,
-  waitForCertificates,
   waitForData,
   waitForRestorePrerequisites,
   type RestoreContext,
@@ -98,8 +97,9 @@ function beginRestore(o: Observed): RuleVerdict | undefined {
  * of the operator changes from release to release.
  */
 function restoredMemberSettings(o: Observed, restore?: Restore): BootstrapSettings {
-  const { spec, status } = o.cluster;
-  const choice = bootstrapSettingsOf(o, restore);
+  const proven = withProvenSpec(o);
+  const { spec, status } = proven.cluster;
+  const choice = bootstrapSettingsOf(proven, restore);
   const noted = presumedVoters(o).flatMap(({ latch }) => latch.version ?? []);
   return {
     ...choice,
@@ -129,21 +129,18 @@ function restoreFromStore(o: Observed, clusterID: string, restore: RestoreStatus
   const purpose = inPlaceRestoreContext(o, restore);
   const { successor } = o;
   if (successor?.claim === undefined)
-    return waitForRestorePrerequisites(o, purpose) ?? createSuccessorClaim(o, restore);
+    return (
+      waitForRestorePrerequisites(o, purpose) ?? waitForValidSettings(o, purpose) ?? createSuccessorClaim(o, restore)
+    );
   if (successor.claim.deleting) return releaseDeletedClaim(purpose, successor);
   const verdict = restoreData(o, purpose, successor);
   if (verdict !== undefined) return verdict.kind === 'act' ? withLowPriority(verdict) : verdict;
   return (
+    waitUntilMembersCanStart(o, purpose, successor) ??
     ensureNewestWrites(o, restore, successor) ??
-    waitUntilMemberCanStart(o, purpose, successor) ??
     commitDataReplacement(o, clusterID, restore, successor)
   );
 }
-
-const waitUntilMemberCanStart = (o: Observed, context: RestoreContext, { latch }: ObservedMember) =>
-  waitForCertificates(o, notedTLS(latch), context.impact) ??
-  waitForProvenSpec(o, context) ??
-  waitForFirstPod(o, context);
 
 /** Kubernetes deletes a PVC only after its Pods. The restore then begins again, with another one. */
 function releaseDeletedClaim(context: RestoreContext, successor: ObservedMember): RuleVerdict {
@@ -186,7 +183,7 @@ function restoreFromMemberVolumes(o: Observed, clusterID: string, restore: Resto
     return cancelRestore(o, 'The members no longer accept writes, so the restore begins again.');
   return (
     discardRestoredData(o, stillWritingMessage) ??
-    waitForProvenSpec(o, inPlaceRestoreContext(o, restore)) ??
+    waitUntilDataCanMove(o, inPlaceRestoreContext(o, restore)) ??
     recoverFromSurvivors(o, clusterID, operationNoteFor(o.restoreAsked), restore.bootstrap.restore)
   );
 }
@@ -225,7 +222,7 @@ const inPlaceRestoreContext = (o: Observed, { bootstrap, operation }: RestoreSta
 
 function createSuccessorClaim(o: Observed, { bootstrap }: RestoreStatus): Act | undefined {
   const [member = ''] = bootstrap.members;
-  const step = createDetachedClaimStep(o, { member, version: bootstrap.version });
+  const step = createDetachedClaimStep(withProvenSpec(o), { member, version: bootstrap.version });
   return withLowPriority(
     act('RestoringSnapshot', `The operator creates the PVC ${member} for the restored data.`, [step]),
   );
@@ -256,7 +253,7 @@ function commitDataReplacement(
   const recovery = { clusterID, time, ...operationNoteFor(o.restoreAsked) };
   const { warning = 'The restored data is complete. The operator now stops the old members.' } =
     bootstrap.reached ?? {};
-  return act('ReplacingData', warning, [{ kind: 'ReplaceData', bootstrap, recovery }]);
+  return act('ReplacingData', warning, [{ kind: 'ReplaceData', bootstrap, recovery, ...deferralOf(o) }]);
 }
 
 /** Makes the restored PVC that of the first member. The rule `restore` then starts the member. */

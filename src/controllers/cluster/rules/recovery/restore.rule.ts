@@ -3,12 +3,11 @@
 import { startsEmpty } from '../../../../crd/helpers/from-backup.ts';
 import { annotations, labels } from '../../../../crd/labels.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { diagnose, isReadyToStart } from '../../assess/diagnosis/diagnose.ts';
+import { isReadyToStart } from '../../assess/diagnosis/diagnose.ts';
 import { memberProblem } from '../../assess/diagnosis/messages.ts';
-import { awaits } from '../../assess/diagnosis/server.ts';
-import { isRecovering, latchedClusterID } from '../../assess/identity.ts';
+import { latchedClusterID } from '../../assess/identity.ts';
 import { memberNamed } from '../../assess/members.ts';
-import { hasOtherClaim, isNewMemberOverdue } from '../../assess/new-members.ts';
+import { hasOtherClaim } from '../../assess/new-members.ts';
 import { canGrow } from '../../assess/storage/volumes.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { hasNoLogEntry } from '../../observed/latch.ts';
@@ -22,9 +21,11 @@ import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { deletePod, touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
-import { areAllSurvivorsUsable, survivorOf, usableSurvivors } from '../outages/survivors.ts';
+import { survivorOf, usableSurvivors } from '../outages/survivors.ts';
 import { clusterResourceRef, kubectl } from '../shared/commands.ts';
 import { act, actIfAny, stalled, wait, type Held, type Rule, type RuleVerdict } from '../shared/rule.ts';
+import { endDeferralOfStartedCluster } from './deferred-edit.ts';
+import { handleFailedStart } from './first-start.ts';
 import { reconcileRecoveryVersion } from './recovery-version.ts';
 import {
   describeRestoredData,
@@ -42,9 +43,8 @@ export const restoreRule: Rule = {
   avoids: 'A cluster starts empty, or with a part of the data.',
   decide(o) {
     const record = o.cluster.status?.bootstrap;
-    if (record === undefined || startsEmpty(record) || isHibernated(o) || latchedClusterID(o) !== undefined)
-      return undefined;
-    return restoreFirstMember(o, record);
+    if (record === undefined || startsEmpty(record) || isHibernated(o)) return undefined;
+    return latchedClusterID(o) === undefined ? restoreFirstMember(o, record) : endDeferralOfStartedCluster(o);
   },
 };
 
@@ -167,7 +167,7 @@ const stallOnLostVolume = (o: Observed, name: string): Held =>
  * refuse to start.
  */
 function startRestoredMember(o: Observed, record: Bootstrap, first: ObservedMember): RuleVerdict | undefined {
-  const stuck = stallOnStrandedVolume(o, record, first);
+  const stuck = handleFailedStart(o, record, first);
   if (stuck !== undefined) return stuck;
   if (first.ticket !== undefined) {
     return wait('WaitingForStart', `The first member is starting: ${first.name} (${memberProblem(o, first)}).`, {
@@ -191,18 +191,4 @@ function startRestoredMember(o: Observed, record: Bootstrap, first: ObservedMemb
     ...touchPod(o, first),
   ];
   return actIfAny('StartingMembers', `The operator starts ${first.name} with ${describeRestoredData(record)}.`, steps);
-}
-
-/**
- * Stalls a restore in place or a recovery whose first member finds no node for long. Its volume is possibly on a node
- * that is gone.
- */
-function stallOnStrandedVolume(o: Observed, record: Bootstrap, first: ObservedMember): Held | undefined {
-  const isRepeatable = areAllSurvivorsUsable(o, record);
-  if (!isRecovering(o) || !isRepeatable || !awaits(diagnose(o, first).server, 'node') || !isNewMemberOverdue(o, first))
-    return undefined;
-  return stalled('NewMemberStuck', `The first member finds no node: ${first.name} (${memberProblem(o, first)}).`, {
-    action: `Make room for its Pod. If its volume is on a node that never returns, begin again: ${kubectl(o, `delete pvc/${first.name} pod/${first.name}`)}.`,
-    lacks: ['running members'],
-  });
 }

@@ -4,7 +4,7 @@ import { rfc3339 } from '../../../../values/time.ts';
 import { currentTLS, podTLS } from '../../assess/tls/tls.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { kubectl } from '../shared/commands.ts';
+import { kubectl, patchSpecCommand } from '../shared/commands.ts';
 import { stalled, wait, type Held, type UnmetNeeds } from '../shared/rule.ts';
 import { describeClientImpact } from '../shared/slow-members.ts';
 
@@ -43,7 +43,8 @@ function reportWrongSecret({ cluster: { spec }, certificates }: Observed, unmet?
 }
 
 /** Open connections between members outlive their certificate. A member that restarts could open no new ones. */
-export function stallOnExpiredPeerCertificate({ now, certificates, members }: Observed): Held | undefined {
+export function stallOnExpiredPeerCertificate(o: Observed): Held | undefined {
+  const { now, certificates, members } = o;
   const endsAt = certificates?.peerTrust?.endsAt ?? Infinity;
   if (now < endsAt || members.every((m) => currentTLS(m).peer === 'Off')) return undefined;
   return stalled(
@@ -51,7 +52,7 @@ export function stallOnExpiredPeerCertificate({ now, certificates, members }: Ob
     `A member that restarts cannot rejoin: the peer certificate has expired at ${rfc3339(endsAt)}.`,
     {
       next: 'The operator restarts and adds no member until it is renewed. Do not drain nodes meanwhile.',
-      action: 'Renew it with the same CA. If that is not possible, set `spec.tls.peer.issuer` to `{type: Operator}`.',
+      action: `Renew it with the same CA. If that is not possible, let the operator issue it: ${patchSpecCommand(o, { tls: { peer: { issuer: null } } })}.`,
       lacks: ['certificates'],
     },
   );

@@ -167,9 +167,11 @@ test.each([{ version: '3.7.3' }, { storage: { size: '20Gi' } }])(
       const { version, storage } = (await env.cluster()).status?.restore?.bootstrap ?? {};
       return version === spec.version || (storage !== undefined && storage.size === spec.storage?.size);
     });
+    // The rollout of a version replaces the only member.
+    const old = ((await env.cluster()).status?.members ?? []).map(({ name }) => name);
     env.kubelet.brokenRestore = undefined;
     await finish(env, operator);
-    await expectReplaced(began);
+    await expectReplaced({ ...began, old });
   },
 );
 

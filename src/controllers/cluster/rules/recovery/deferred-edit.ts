@@ -1,0 +1,88 @@
+// The settings of the new members in a restore in place. While clients can write, those are the settings with which all
+// members ran. An edit since then is deferred, and reaches the new members by an ordinary rollout. Pure.
+// Danger avoided: members that serve stop for a spec that no member has run.
+import { availableConditionOf } from '../../../../crd/helpers/recovery.ts';
+import { memoizeByObject } from '../../../../values/memo.ts';
+import { parseTimeMs, timeSince } from '../../../../values/time.ts';
+import { diagnose } from '../../assess/diagnosis/diagnose.ts';
+import { isLatched } from '../../assess/identity.ts';
+import { isAlarmRaised } from '../../assess/integrity/alarms.ts';
+import { lacksBootCheck } from '../../assess/integrity/starts.ts';
+import { healthyVoters, memberNamed } from '../../assess/members.ts';
+import { formatChangedFields } from '../../assess/rollout/trial.ts';
+import { wantedSize, windowClosedNow } from '../../assess/wanted.ts';
+import { podSettingsHashOf, withLastSettings } from '../../observed/last-good-spec.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { createOperationCommand, inSequence, patchSpecCommand } from '../shared/commands.ts';
+import { act, type Act } from '../shared/rule.ts';
+
+/** An outage that is shorter changes no settings, because that makes a restore begin again. */
+const passingOutageMs = 30_000;
+
+/** Whether a restore in place would stop members that clients write to. Also if the operator cannot tell. */
+export function canClientsWrite(o: Observed): boolean {
+  if (o.cluster.status?.clusterID === undefined) return false;
+  const { status, lastTransitionTime = '' } = availableConditionOf(o.cluster.status) ?? {};
+  if (status !== 'False' || isServingNow(o)) return true;
+  const since = parseTimeMs(lastTransitionTime);
+  return since > (o.restoreAsked?.createdAt ?? Infinity) && timeSince(o.now, since) < passingOutageMs;
+}
+
+/** The status is one observation behind, or more after a restart of the operator. */
+const isServingNow = (o: Observed): boolean =>
+  healthyVoters(o).some((m) => diagnose(o, m).clients.state === 'routed') &&
+  !isAlarmRaised(o, 'NOSPACE') &&
+  !isAlarmRaised(o, 'CORRUPT');
+
+/** The observation with the spec that the new members get. The same object if no edit is deferred. */
+export const withProvenSpec = memoizeByObject((o: Observed): Observed => {
+  if (!canClientsWrite(o)) return o;
+  const cluster = withLastSettings(o.cluster);
+  return podSettingsHashOf(cluster.spec) === podSettingsHashOf(o.cluster.spec) ? o : { ...o, cluster };
+});
+
+export const hasUnprovenEdit = (o: Observed): boolean => withProvenSpec(o) !== o;
+
+/** The part of the step `ReplaceData` that keeps the edit waiting when the old members are gone. */
+export const deferralOf = (o: Observed): { readonly deferredSpecHash?: string } =>
+  hasUnprovenEdit(o) ? { deferredSpecHash: podSettingsHashOf(o.cluster.spec) } : {};
+
+/** The command that lets a waiting edit roll out now. Undefined if neither a pause nor a window holds it back. */
+export function rollOutNowCommand(o: Observed): string | undefined {
+  const commands = [
+    ...(o.cluster.spec.rollout.paused ? [patchSpecCommand(o, { rollout: { paused: false } })] : []),
+    ...(windowClosedNow(o) === undefined ? [] : [createOperationCommand(o, { type: 'Restart', ignoreWindow: true })]),
+  ];
+  return commands.length === 0 ? undefined : inSequence(...commands);
+}
+
+/** Says how the restore gets the unproven edit. */
+export function rollOutAdvice(o: Observed): string {
+  const command = rollOutNowCommand(o);
+  const what = `The restore gets the new ${formatChangedFields(o)} after its rollout.`;
+  return command === undefined ? what : `${what} To roll it out now, run ${command}.`;
+}
+
+const endDeferral = (o: Observed, why: string): Act | undefined =>
+  o.cluster.status?.deferredSpecHash === undefined
+    ? undefined
+    : act('RecordingMembers', `${why}, so the current spec counts again.`, [{ kind: 'EndDeferral' }]);
+
+/** No member serves that the edit could harm, and it can be the cure. */
+export const endDeferralAfterFailure = (o: Observed): Act | undefined =>
+  endDeferral(o, 'The restored members do not work with the last settings');
+
+/** Once the first member has started: ends the deferral when the cluster is complete, or does not get there. */
+export function endDeferralOfStartedCluster(o: Observed): Act | undefined {
+  const { deferredSpecHash, plan } = o.cluster.status ?? {};
+  if (deferredSpecHash === undefined) return undefined;
+  // Until then, the operator still writes their tickets.
+  const done = healthyVoters(o).filter((m) => isLatched(m) && m.pod?.inQuorum === true && !lacksBootCheck(o, m));
+  if (done.length >= wantedSize(o)) return endDeferral(o, 'The restored cluster has all its members');
+  return plan?.reason === 'NewMemberStuck' || servesNobody(o) ? endDeferralAfterFailure(o) : undefined;
+}
+
+function servesNobody(o: Observed): boolean {
+  const { started = '' } = memberNamed(o, o.cluster.status?.bootstrap?.members[0])?.latch ?? {};
+  return !canClientsWrite(o) && timeSince(o.now, parseTimeMs(started)) >= passingOutageMs;
+}
