@@ -154,6 +154,13 @@ export class FakeEtcd implements Etcd {
     return { leads: isQuorum(leader, connected), voters: voters.map(({ name }) => name), serving: reached };
   }
 
+  /** The leader that the member on this host follows, or the member itself, if both work. */
+  leaderAt(host: string): RunningMember | undefined {
+    const run = this.#raft.running.get(host);
+    const leader = run?.serves === true && !this.#raft.cut.has(host) ? this.#raft.leaderSeenBy(run) : undefined;
+    return leader !== undefined && isQuorum(leader, this.#raft.connected(leader)) ? leader : undefined;
+  }
+
   readonly missAnnouncements = (ticks: number): void => void (this.#raft.announcementTicks = ticks);
 
   /** The member on this host lags the leader by this many entries. Zero lets it catch up. */
@@ -202,6 +209,12 @@ export class FakeEtcd implements Etcd {
       const lost = this.#acknowledged.filter(({ key, clusterID }) => clusterID === run.clusterID && !keys.has(key));
       return lost.map(({ key }) => `${key} was acknowledged and is not on ${run.name}`);
     });
+  }
+
+  /** Acknowledged writes that none of these disks has, as sentences. */
+  writesMissingOn(disks: readonly FakeDisk[]): string[] {
+    const keys = new Set(disks.flatMap(({ log }) => log.map((entry) => (entry.type === 'write' ? entry.key : ''))));
+    return this.#acknowledged.flatMap(({ key }) => (keys.has(key) ? [] : `${key} was acknowledged and is on no disk`));
   }
 
   async status(at: Endpoint): Promise<EtcdStatus> {

@@ -53,7 +53,8 @@ export class FakeKubelet {
   zones: Readonly<Record<string, string>> = {};
   /**
    * What is wrong with each Pod. Once it is set, the kubelet also reports what a real one does: times, restart counts,
-   * other containers and readiness gates. And a container takes one sync to stop for a new image.
+   * other containers and readiness gates. A container takes one sync to stop for a new image, and one that waits for
+   * its ticket is also retried after 12 s.
    */
   faultOf: FaultOf | undefined;
   now: () => number = Date.now;
@@ -165,8 +166,20 @@ export class FakeKubelet {
     return [...this.#sandboxes.values()].find(({ name }) => name === member)?.ip ?? '';
   }
 
+  /** Whether the Pod has got another image than that of its running container. */
+  runsOtherImage(pod: Pod): boolean {
+    const { image, state } = { ...this.#sandboxes.get(uidOf(pod)) };
+    return state?.running !== undefined && image !== imageOf(pod);
+  }
+
   async wipe(member: string): Promise<void> {
     this.#etcd.wipe(await this.diskOf(member));
+  }
+
+  /** The disks whose PVC exists or, in memory, whose Pod. */
+  async existingDisks(): Promise<readonly FakeDisk[]> {
+    const volumes = (await this.#kube.list(claimKind, {})).items.map(({ spec }) => spec?.volumeName ?? '');
+    return [...volumes, ...this.#sandboxes.keys()].flatMap((key) => this.#disks.get(key) ?? []);
   }
 
   async diskOf(member: string): Promise<FakeDisk> {
@@ -371,8 +384,9 @@ export class FakeKubelet {
   async #runContainer(pod: Pod, sandbox: Sandbox, disk: FakeDisk): Promise<void> {
     if (this.#etcd.isRunning(sandbox.ip) || sandbox.hangsAtStart === true || this.#backsOff(pod, sandbox)) return;
     const touched = pod.metadata?.annotations?.[annotations.touched];
-    if (!sandbox.hasRun && isAwaitingTicket(sandbox) && touched === sandbox.touched) return;
+    if (touched === sandbox.touched && this.#awaitsTouch(sandbox)) return;
     sandbox.touched = touched;
+    sandbox.triedAt = this.now();
     const ticket = await this.#ticket(pod);
     if (ticket === undefined) {
       const message = `configmap "${ticketName(sandbox.name)}" not found`;
@@ -380,6 +394,11 @@ export class FakeKubelet {
       return;
     }
     this.#start(pod, sandbox, disk, ticket);
+  }
+
+  #awaitsTouch(sandbox: Sandbox): boolean {
+    const retries = this.faultOf !== undefined && this.now() - (sandbox.triedAt ?? 0) >= 12_000;
+    return !sandbox.hasRun && isAwaitingTicket(sandbox) && !retries;
   }
 
   /** A container that has crashed waits 10 s, and then twice as long each time, unless its fault has ended. */

@@ -13,7 +13,7 @@ export type PodFault =
   | { readonly kind: 'neverConnects' }
   /** etcd can dial no peer, as behind a proxy. It works through the peers that dial it. */
   | { readonly kind: 'cannotDial' }
-  /** Any container of the Pod. While an init container does not run, etcd does not start. */
+  /** Any container of the Pod. While an init container does not run, etcd does not start. One that runs needs no creation. */
   | { readonly kind: 'containerUnready' | 'containerCrashes' | 'containerNotCreated'; readonly container: string }
   /** Only for a Pod that has no node yet. */
   | { readonly kind: 'noNode' }
@@ -84,14 +84,14 @@ function etcdStatus(brief: ContainerStatus, sandbox: Sandbox, fault: PodFault | 
 function otherContainerStatus(pod: Pod, name: string, fault: PodFault | undefined, now: number): ContainerStatus {
   const kind = fault !== undefined && 'container' in fault && fault.container === name ? fault.kind : undefined;
   const base = { name, image: '', imageID: '', ready: false, started: false, restartCount: 0 };
-  if (kind === 'containerNotCreated') return { ...base, state: { waiting: notCreated } };
   const before = reportedStatusOf(pod, name);
+  if (kind === 'containerNotCreated' && before.started !== true) return { ...base, state: { waiting: notCreated } };
   if (kind === 'containerCrashes') {
     const terminated = { exitCode: 1, reason: 'Error', message: 'no configuration', finishedAt: timestamp(now) };
     return { ...base, restartCount: 2, state: { waiting: backOff }, lastState: before.lastState ?? { terminated } };
   }
   const running = before.state?.running ?? { startedAt: timestamp(now) };
-  return { ...base, ready: kind === undefined, started: true, state: { running } };
+  return { ...base, ready: kind !== 'containerUnready', started: true, state: { running } };
 }
 
 function reportedStatusOf({ status }: Pod, name: string): Partial<ContainerStatus> {

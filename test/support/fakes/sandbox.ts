@@ -12,6 +12,8 @@ export interface Sandbox {
   readonly ip: string;
   /** The last touch that it has followed. */
   touched?: string | undefined;
+  /** When it last looked for the ticket; milliseconds since the epoch. */
+  triedAt?: number;
   hasRun: boolean;
   /** What its container was started from, and how often one was started. */
   image?: string | undefined;

@@ -1,0 +1,339 @@
+// What the operator promises whatever the cause is, judged by the true state. An invariant answers what is wrong now,
+// and says for how long that is allowed.
+import { labels } from '../../../src/crd/labels.ts';
+import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
+import type { KubeObject } from '../../../src/kube/objects.ts';
+import type { Combination } from './combinations.ts';
+import { changedField, culpritOf } from './neighbors.ts';
+import { areEqual, badFieldOf, hasBadSetting, needsRestart, settingsOfSpec, sizeOf } from './specs.ts';
+import { isMajority, type MemberTruth, type Truth } from './truth.ts';
+
+export const promises = {
+  // The status tells the truth.
+  available: 'Available is True only while the client Service has a member',
+  readyMembers: 'a voter whose Pod is not Ready does not count as ready',
+  unreadyVoter: 'a voter that stays unready ends Ready and the phase Healthy',
+  culprit: 'the container or gate that holds a voter back is named',
+  tooFewVoters: 'a cluster that is stuck with fewer voters than its size is Degraded',
+  // A correction arrives.
+  correction: 'a correction reaches a voter that gets no clients, also outside of a window',
+  pausedCorrection: 'the action names the pause that holds a correction back',
+  // A bad edit stops at the canary.
+  stall: 'a changed member that does not serve stalls the rollout, with the field and the advice to revert',
+  platformStall: 'a changed member that waits for the platform stalls the rollout after five minutes',
+  oneCanary: 'a bad edit reaches only one voter',
+  // A restore in place does no harm.
+  provenRestore: 'the first member of a restore gets no unproven edit',
+  creatableRestore: 'a restore stops serving members only if the new ones can be created',
+  // Restarts are safe, whatever admission does.
+  newPod: 'a change that a policy keeps from a running Pod arrives with a new Pod',
+  quorum: 'no restart ends the quorum',
+  oneAtATime: 'voters restart one at a time',
+  brake: 'a voter that serves restarts only in a window, and not in a pause',
+  // Others can change our objects.
+  otherField: 'a field that somebody else changes blocks no change',
+  fieldWarning: 'a warning names the object and the field that somebody else changes',
+  ownLabels: 'the operator puts its labels back on objects that it owns',
+  // In the end.
+  recovery: 'the cluster recovers if the user does what the action says, or reverts the edit',
+  writes: 'no acknowledged write is lost',
+};
+
+export type PromiseName = keyof typeof promises;
+
+/** The world, and the status that the operator has written for it. */
+export interface Moment extends Truth {
+  readonly c: Combination;
+  readonly spec: EtcdClusterSpec;
+  readonly status: Partial<EtcdClusterStatus>;
+  /** The members that have the symptom. */
+  readonly affected: readonly MemberTruth[];
+  /** The policy in force. */
+  readonly policy: Combination['admission'];
+  /** The objects that the cluster owns. */
+  readonly owned: readonly KubeObject[];
+  /** The restore that the user has asked for has not ended. */
+  readonly isRestoring: boolean;
+  /** The etcd cluster with which the run began. */
+  readonly firstClusterID: bigint | undefined;
+  /** For how long a member has got no clients, or 0. */
+  readonly unroutedMs: (name: string) => number;
+}
+
+export interface StateInvariant {
+  readonly promise: string;
+  readonly allowedMs: number;
+  /** The time runs while the answer stays the same. */
+  readonly check: (now: Moment) => string | false;
+}
+
+export const isTrue = ({ status }: Pick<Moment, 'status'>, type: string): boolean =>
+  status.conditions?.some((each) => each.type === type && each.status === 'True') === true;
+
+/** What the status says about the present. */
+const textOf = ({ status: { plan, conditions, members } }: Moment): string =>
+  JSON.stringify([plan, conditions, members]);
+
+const voters = ({ members }: Truth) => members.filter(({ isVoter }) => isVoter);
+const names = (members: readonly MemberTruth[]): string | false =>
+  members.length > 0 && members.map(({ name }) => name).join(', ');
+const incarnations = (members: readonly MemberTruth[]): string | false =>
+  members.length > 0 && members.map(({ name, incarnation }) => `${name} (${incarnation.slice(32)})`).join(', ');
+const isBraked = ({ spec }: Moment): boolean => spec.rollout.paused || spec.maintenance !== undefined;
+const isOutdated = (now: Moment, m: MemberTruth): boolean => needsRestart(m.settings, settingsOfSpec(now.spec));
+const isChanging = ({ members, voters: listed }: Truth): boolean =>
+  members.some(({ isStopping }) => isStopping) || listed.some((name) => !members.some((m) => m.name === name));
+
+/** A reconcile, and the kubelet's report. */
+const reportMs = 12_000;
+const minutes = (count: number): number => count * 60_000;
+
+const truthfulStatus: readonly StateInvariant[] = [
+  {
+    promise: promises.available,
+    allowedMs: reportMs,
+    check: (now) => isTrue(now, 'Available') && !now.members.some(({ isRouted }) => isRouted) && 'it has none',
+  },
+  {
+    promise: promises.readyMembers,
+    allowedMs: reportMs,
+    check(now) {
+      const ready = now.members.filter(({ isReady }) => isReady).length;
+      return (now.status.readyMembers ?? 0) > ready && `readyMembers is above ${String(ready)}`;
+    },
+  },
+  {
+    promise: promises.unreadyVoter,
+    allowedMs: minutes(1.5),
+    check: (now) =>
+      (isTrue(now, 'Ready') || now.status.phase === 'Healthy') && names(voters(now).filter((m) => !m.isReady)),
+  },
+  {
+    promise: promises.culprit,
+    allowedMs: minutes(1.5),
+    check(now) {
+      const culprit = culpritOf(now.c);
+      const held = now.affected.filter((m) => m.isVoter && m.isInQuorum && !m.isReady && isHeldBy(m, culprit));
+      return !textOf(now).includes(culprit ?? '') && incarnations(held);
+    },
+  },
+  {
+    promise: promises.tooFewVoters,
+    allowedMs: minutes(6),
+    check: (now) =>
+      now.hasQuorum && now.voters.length < sizeOf(now.c) && !isTrue(now, 'Degraded') && now.voters.join(', '),
+  },
+];
+
+function isHeldBy({ pod }: MemberTruth, culprit: string | undefined): boolean {
+  const { containerStatuses = [], initContainerStatuses = [], conditions = [] } = { ...pod.status };
+  return (
+    [...containerStatuses, ...initContainerStatuses].some(({ name, ready }) => name === culprit && !ready) ||
+    conditions.some(({ type, status }) => type === culprit && status === 'False')
+  );
+}
+
+/** The voters that get no clients because of a setting that the spec no longer has, and can restart without harm. */
+function awaitingCorrection(now: Moment): readonly MemberTruth[] {
+  const failing = now.members.filter((m) => (m.isVoter || now.clusterID === undefined) && !m.isRouted);
+  // One at a time, and never beside another failing canary.
+  if (isChanging(now) || failing.some((m) => !isOutdated(now, m))) return [];
+  const inQuorum = voters(now).filter(({ isInQuorum }) => isInQuorum).length;
+  const endsQuorum = (m: MemberTruth) => now.hasQuorum && m.isInQuorum && !isMajority(inQuorum - 1, now);
+  return failing.filter(
+    (m) =>
+      now.affected.includes(m) &&
+      hasBadSetting(now.c, m.settings) &&
+      !hasBadSetting(now.c, settingsOfSpec(now.spec)) &&
+      !endsQuorum(m),
+  );
+}
+
+const corrections: readonly StateInvariant[] = [
+  {
+    promise: promises.correction,
+    allowedMs: minutes(2),
+    check: (now) =>
+      now.c.medium === 'disk' &&
+      !now.spec.rollout.paused &&
+      now.policy !== 'refusesPods' &&
+      !now.isRestoring &&
+      incarnations(awaitingCorrection(now)),
+  },
+  {
+    promise: promises.pausedCorrection,
+    allowedMs: minutes(2),
+    check: (now) =>
+      now.spec.rollout.paused &&
+      now.c.medium === 'disk' &&
+      now.policy !== 'refusesPods' &&
+      !now.isRestoring &&
+      !actionsOf(now).some((action) => action.includes('paused')) &&
+      incarnations(awaitingCorrection(now)),
+  },
+];
+
+const actionsOf = ({ status: { plan } }: Moment): readonly string[] =>
+  [plan, ...(plan?.also ?? [])].flatMap((each) => each?.action ?? []);
+
+/** The members that have got a bad edit in a rollout, and do not serve with it. */
+const failingCanaries = (now: Moment): readonly MemberTruth[] =>
+  now.c.cause === 'badSpec' && now.c.activity !== 'creation' && hasBadSetting(now.c, settingsOfSpec(now.spec))
+    ? now.affected.filter((m) => !m.isRouted && !m.isStopping && now.c.symptom !== 'stopsSlowly')
+    : [];
+
+const hasStarted = ({ pod }: MemberTruth): boolean => pod.status?.containerStatuses?.[0]?.containerID !== undefined;
+
+function advisesRevert(now: Moment): boolean {
+  const field = `spec.${badFieldOf(now.c).split('.')[0] ?? ''}`;
+  return isTrue(now, 'Stalled') && actionsOf(now).some((action) => /revert/i.test(action) && action.includes(field));
+}
+
+const stalls: readonly StateInvariant[] = [
+  {
+    promise: promises.stall,
+    allowedMs: minutes(2),
+    check: (now) => !advisesRevert(now) && names(failingCanaries(now).filter(hasStarted)),
+  },
+  {
+    promise: promises.platformStall,
+    allowedMs: minutes(5.5),
+    check: (now) => !isTrue(now, 'Stalled') && names(failingCanaries(now)),
+  },
+  {
+    promise: promises.oneCanary,
+    allowedMs: 0,
+    check(now) {
+      const hit = failingCanaries(now).filter(({ isVoter }) => isVoter);
+      return hit.length > 1 && names(hit);
+    },
+  },
+];
+
+const restores: readonly StateInvariant[] = [
+  {
+    promise: promises.provenRestore,
+    allowedMs: 0,
+    check: (now) =>
+      now.isRestoring &&
+      now.c.cause === 'badSpec' &&
+      now.c.symptom !== 'stopsSlowly' &&
+      !voters(now).some(({ isStopping, isRouted }) => isRouted && !isStopping) &&
+      names(now.affected.filter((m) => (now.clusterID === now.firstClusterID ? !m.isVoter : m.isVoter))),
+  },
+];
+
+/** The members that lack a setting of the spec, while only the policy can be the cause. */
+const behindByPolicy = (now: Moment): string | false =>
+  now.affected.length === 0 &&
+  !isBraked(now) &&
+  now.c.activity !== 'creation' &&
+  now.members.some((m) => !areEqual(m.settings, settingsOfSpec(now.spec))) &&
+  incarnations(now.members);
+
+const admission: readonly StateInvariant[] = [
+  {
+    promise: promises.newPod,
+    allowedMs: minutes(2),
+    check: (now) =>
+      ['changesImage', 'changesVariable', 'refusesSpecPatches'].includes(now.policy) && behindByPolicy(now),
+  },
+];
+
+const objects: readonly StateInvariant[] = [
+  {
+    promise: promises.otherField,
+    allowedMs: minutes(2),
+    check: (now) => now.policy === 'changesField' && behindByPolicy(now),
+  },
+  {
+    promise: promises.fieldWarning,
+    allowedMs: minutes(2),
+    check(now) {
+      const changed = now.owned.find((object) =>
+        JSON.stringify(object.kind === 'PodDisruptionBudget' && object).includes('AlwaysAllow'),
+      );
+      const isNamed = ['PodDisruptionBudget', changedField].every((word) => textOf(now).includes(word));
+      return now.policy === 'changesField' && now.hasQuorum && changed !== undefined && !isNamed && changedField;
+    },
+  },
+  {
+    promise: promises.ownLabels,
+    allowedMs: minutes(2),
+    check(now) {
+      const wrong = now.owned.filter(
+        ({ metadata }) =>
+          metadata?.deletionTimestamp === undefined &&
+          ![undefined, metadata?.ownerReferences?.[0]?.uid].includes(metadata?.labels?.[labels.clusterUID]),
+      );
+      return (
+        !now.policy.startsWith('refuses') &&
+        wrong.length > 0 &&
+        wrong.map(({ kind, metadata }) => [kind, metadata?.name].join(' ')).join(', ')
+      );
+    },
+  },
+];
+
+export const stateInvariants: readonly StateInvariant[] = [
+  ...truthfulStatus,
+  ...corrections,
+  ...stalls,
+  ...restores,
+  ...admission,
+  ...objects,
+];
+
+/** A write of the operator that ends the etcd of a member: it deletes the Pod, or its image changes. */
+export interface Stop {
+  /** Before the write. */
+  readonly member: MemberTruth;
+  /** The image has changed, and not for another version. */
+  readonly isSideEffect: boolean;
+  /** The write has changed the member's role, or withdrawn it. */
+  readonly isBookkeeping: boolean;
+}
+
+export interface StopInvariant {
+  readonly promise: string;
+  readonly isViolated: (stop: Stop, before: Moment) => boolean;
+}
+
+const otherVoters = ({ member }: Stop, before: Truth) => voters(before).filter(({ name }) => name !== member.name);
+const isWorkingVoter = ({ member }: Stop): boolean => member.isVoter && member.isInQuorum;
+
+export const stopInvariants: readonly StopInvariant[] = [
+  {
+    promise: promises.quorum,
+    isViolated: (stop, before) =>
+      isWorkingVoter(stop) &&
+      before.hasQuorum &&
+      !before.isRestoring &&
+      (before.voters.length > 1 || stop.isSideEffect) &&
+      !isMajority(otherVoters(stop, before).filter(({ isInQuorum }) => isInQuorum).length, before),
+  },
+  {
+    promise: promises.oneAtATime,
+    isViolated: (stop, before) =>
+      isWorkingVoter(stop) && !before.isRestoring && otherVoters(stop, before).some(({ isStopping }) => isStopping),
+  },
+  {
+    promise: promises.brake,
+    isViolated: (stop, before) =>
+      isWorkingVoter(stop) &&
+      isBraked(before) &&
+      !before.isRestoring &&
+      !stop.isBookkeeping &&
+      before.unroutedMs(stop.member.name) < 30_000,
+  },
+  {
+    promise: promises.creatableRestore,
+    isViolated: ({ member }, before) =>
+      before.isRestoring &&
+      member.isVoter &&
+      before.unroutedMs(member.name) < 30_000 &&
+      before.clusterID === before.firstClusterID &&
+      (before.policy === 'refusesPods' ||
+        (before.c.symptom === 'containerNotCreated' && before.c.cause === 'allMembers' && before.affected.length > 0)),
+  },
+];
