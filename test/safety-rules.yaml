@@ -45,6 +45,13 @@ test/unit/agent/snapshot/take-snapshot.test.ts:
   - a snapshot that begins again has all writes from before
 test/contract/etcd/etcd-given.test.ts:
   - an open connection does not hide that new ones are refused
+test/unit/controllers/cluster/loop/unready.test.ts:
+  - a cluster without a Ready Pod is not Available
+  - writes end with the quorum, and not with the last Ready Pod
+  - a RecoverQuorum is void once the quorum was back, also without a Ready Pod
+test/unit/controllers/cluster/rules/membership/unready.test.ts:
+  - a voter that stays unready ends Ready, whatever the cause
+  - a cluster that is stuck with fewer voters is Degraded
 test/unit/controllers/cluster/rules/rollout/sidecars.test.ts:
   - a sidecar that crashes at its start stops at one member
   - the only member stays while the sidecar of its successor fails

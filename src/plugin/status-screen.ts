@@ -121,7 +121,8 @@ function unavailableHeadline(status: EtcdClusterStatus, available: Condition, pa
   const message = printable(available.message);
   if (available.status === 'Unknown') return `${paint('yellow', 'UNKNOWN')}: ${message}`;
   const asked = standbyHeadline(status) ?? intendedOutageHeadlines[available.reason];
-  return asked === undefined ? `${paint('red', 'NO WRITES')}: ${message}` : paint('yellow', asked);
+  if (asked !== undefined) return paint('yellow', asked);
+  return `${paint('red', available.reason === 'NoReadyMember' ? 'UNREACHABLE' : 'NO WRITES')}: ${message}`;
 }
 
 /** The status headlines of a cluster that is unavailable on purpose, by reason. */
@@ -148,8 +149,10 @@ function availableHeadline(status: EtcdClusterStatus, paint: Paint): string {
 
 /** The status screen's headline that says that a cluster works, and how many more members it can lose. */
 function faultToleranceHeadline(status: EtcdClusterStatus, paint: Paint): string {
-  const { failuresTolerated, nodeFailuresTolerated, size } = status;
-  if (failuresTolerated === undefined) return paint('green', 'WORKS');
+  const { nodeFailuresTolerated, size, readyMembers = Infinity } = status;
+  if (status.failuresTolerated === undefined) return paint('green', 'WORKS');
+  // Clients need a Ready member as well as a quorum.
+  const failuresTolerated = Math.min(status.failuresTolerated, readyMembers - 1);
   if (failuresTolerated > 0) {
     const members = failuresTolerated === 1 ? 'member' : 'members';
     const canLose = `can lose ${String(failuresTolerated)} more ${members}`;
@@ -314,14 +317,14 @@ function memberTable({ members = [], phase }: EtcdClusterStatus, context: Screen
 /** The headings of the member table on the status screen. */
 const columns = ['MEMBER', 'ROLE', 'READY', 'NODE', 'ZONE', 'VERSION', 'DB', 'SINCE'];
 
-/** One member's row on the status screen: name, role, health, node, zone, version, database size and age. */
+/** One member's row on the status screen: name, role, readiness, node, zone, version, database size and age. */
 const memberRow = (
-  { name, role, leader, healthy, node, zone, version, dbSize, sinceTime }: MemberStatus,
+  { name, role, leader, healthy, heldBackBy, node, zone, version, dbSize, sinceTime }: MemberStatus,
   now: number,
 ): string[] => [
   name,
   leader === true ? 'leader' : role,
-  healthy ? 'yes' : 'NO',
+  healthy && heldBackBy === undefined ? 'yes' : 'NO',
   node ?? '-',
   zone ?? '-',
   version ?? '-',

@@ -94,6 +94,12 @@ const clusterMetrics: readonly ClusterMetric[] = [
     of: membersByRole,
   },
   {
+    name: 'ready_members',
+    help: 'Number of healthy voters whose Pod is Ready, so that the client Service routes to them. In a standby: members that follow.',
+    labels: [],
+    of: ({ readyMembers }) => singleSeries(readyMembers),
+  },
+  {
     name: 'degraded_member',
     help: 'Always 1. A member that serves worse than its peers. The cause is SlowDisk, SlowAnswers, Stuck or Partitioned.',
     labels: ['member', 'node', 'cause'],

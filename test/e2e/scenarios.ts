@@ -99,6 +99,7 @@ import { standby } from './standby.ts';
 import { peerIssuer, peerSecret } from './peer-issuer.ts';
 import { preparedRestores } from './restore-prepared.ts';
 import { sidecars } from './sidecars.ts';
+import { unreadySidecar } from './unready.ts';
 import { tlsRenewed } from './tls-renewed.ts';
 import { snapshotsAfterRotation } from './snapshot-rotation.ts';
 import { storageGrows } from './storage-grows.ts';
@@ -147,6 +148,7 @@ export const scenarios: readonly Scenario[] = [
   peerIssuer,
   peerSecret,
   sidecars,
+  unreadySidecar,
   proxy,
   users,
   usersByHand,

@@ -2646,11 +2646,11 @@ spec:
                 readyMembers:
                   type: integer
                   format: int32
-                  description: Number of healthy voters.
+                  description: Number of healthy voters whose Pod is Ready.
                 membersReady:
                   type: string
                   maxLength: 253
-                  description: Healthy voters and wanted voters, such as 3/3.
+                  description: Ready voters and wanted voters, such as 3/3.
                 failuresTolerated:
                   type: integer
                   format: int32
@@ -2729,6 +2729,10 @@ spec:
                       healthy:
                         type: boolean
                         description: The member answers, and is connected to a quorum.
+                      heldBackBy:
+                        type: string
+                        maxLength: 253
+                        description: "What keeps clients from a healthy voter: container NAME, readiness gate NAME, deletion or kubelet. Absent while its Pod is Ready."
                       degraded:
                         type: string
                         maxLength: 32
@@ -2768,7 +2772,7 @@ spec:
                       message:
                         type: string
                         maxLength: 4096
-                        description: Why the member is degraded or not healthy.
+                        description: Why the member is degraded, not healthy or not ready.
                     required:
                       - name
                       - role
@@ -3925,7 +3929,7 @@ spec:
                 conditions:
                   type: array
                   maxItems: 32
-                  description: Ready, Reconciling, Stalled, Available, UpToDate, Degraded, BackedUp, ReadyToSwitch.
+                  description: Ready, Reconciling, Stalled, Available, WritesStopped, UpToDate, Degraded, BackedUp, ReadyToSwitch.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type

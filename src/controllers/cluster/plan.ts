@@ -5,7 +5,7 @@
 //    has low priority: while anything is refused, other acts go first.
 // 3. Quiet rules come last, and act beside a plan that has no act, or while an act is refused.
 // A wait names needs and not rules, so a new rule is not forgotten in the waits of others.
-import type { Reason } from '../../crd/reasons.ts';
+import { natureOf, type Reason } from '../../crd/reasons.ts';
 import { retryingMessage } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { Observed } from './observed/observed.ts';
@@ -121,11 +121,21 @@ function findAct(
 /** The plan if no rule acts: the first stall, else the first wait, side notes last, else settled. */
 function planWithoutAct(o: Observed, held: readonly Held[]): Plan {
   const unsettled = held.filter((h) => h.settles !== true);
-  const headline =
-    unsettled.find((h) => h.kind === 'stalled') ?? unsettled.find((h) => h.isSideNote !== true) ?? unsettled[0];
+  const headline = unsettled.find((h) => h.kind === 'stalled') ?? unsettled.find((h) => !isSideNote(h)) ?? unsettled[0];
   if (headline === undefined) return { ...settledPlan(o, held.at(-1)), held: [] };
   return { ...headline, held: unsettled.filter((h) => h !== headline) };
 }
+
+/** The reasons with which the operator postpones a change. The waits of later rules can follow from that. */
+const postponements: ReadonlySet<Reason> = new Set<Reason>([
+  'Paused',
+  'RolloutPaused',
+  'WaitingForWindow',
+  'Rebalancing',
+]);
+
+/** Whether the wait lets a cluster be Ready, and explains no other wait. So it must not hide one. */
+const isSideNote = ({ reason }: Held): boolean => natureOf(reason) === 'purpose' && !postponements.has(reason);
 
 /** Builds the plan of a cluster that needs no change. `wanted`: a state that the spec asks for, such as hibernation. */
 function settledPlan(o: Observed, wanted: Held | undefined): Settled {

@@ -21,7 +21,7 @@ import { revalidateReads } from './observe/revalidate.ts';
 import type { ObservationContext, Sources } from './observe/sources.ts';
 import type { Observed } from './observed/observed.ts';
 import type { Plan } from './plan.ts';
-import { withoutNewerFields } from './report/older-crd.ts';
+import { withoutNewerFields, withoutNewestFields } from './report/older-crd.ts';
 import { statusChangeEvents } from './report/plan.ts';
 import { clusterStatusOf } from './report/status.ts';
 import { reportMissingPermission, reportTooManyObjects } from './report/unobserved.ts';
@@ -318,7 +318,10 @@ async function writeStatusRecordingAccess(
   { cluster, status }: StatusReport,
 ): Promise<EtcdCluster> {
   try {
-    const written = await writeStatusWithCRDFallback(ports.actors, etcdClusters, cluster, status, withoutNewerFields);
+    const written = await writeStatusWithCRDFallback(ports.actors, etcdClusters, cluster, status, [
+      withoutNewestFields,
+      withoutNewerFields,
+    ]);
     ports.onAccess(key, undefined);
     return written;
   } catch (error) {

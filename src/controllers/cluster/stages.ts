@@ -34,6 +34,7 @@ import { membershipRule } from './rules/membership/membership.rule.ts';
 import { rebalanceRule } from './rules/membership/rebalance.rule.ts';
 import { rolesRule } from './rules/membership/roles.rule.ts';
 import { scaleRule } from './rules/membership/scale.rule.ts';
+import { unreadyRule } from './rules/membership/unready.rule.ts';
 import { unstartedLearnerRule } from './rules/membership/unstarted-learner.rule.ts';
 import { addressesRule } from './rules/network/addresses.rule.ts';
 import { networkPolicyRule } from './rules/network/network-policy.rule.ts';
@@ -50,7 +51,6 @@ import { restoreRule } from './rules/recovery/restore.rule.ts';
 import { retainedRule } from './rules/recovery/retained.rule.ts';
 import { downgradeRule } from './rules/rollout/downgrade.rule.ts';
 import { rolloutRule } from './rules/rollout/rollout.rule.ts';
-import { sidecarsRule } from './rules/rollout/sidecars.rule.ts';
 import type { Need, Rule } from './rules/shared/rule.ts';
 import { feederRule } from './rules/standby/feeder.rule.ts';
 import { followingRule } from './rules/standby/following.rule.ts';
@@ -253,7 +253,7 @@ export const stages: readonly Stage[] = [
       { rule: imagesRule, needs: [] },
       { rule: growthRule, needs: [] },
       { rule: storageRule, needs: [] },
-      { rule: sidecarsRule, needs: 'nothing' },
+      { rule: unreadyRule, needs: 'nothing' },
       { rule: rolloutRule, needs: needsToRestartMembers },
       {
         rule: authenticationRule,

@@ -32,6 +32,7 @@ import {
   whyAuthStays,
   whyNoMember,
   whyMemberTaskCannotBegin,
+  healthyVoterCount,
   whyClusterUnavailable,
   whyOtherCluster,
   whyPaused,
@@ -234,8 +235,8 @@ function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): Oper
   if (obstacle !== undefined) return obstacle;
   if (isVoter(cluster, member))
     return progressWithClusterPlan(cluster, 'ReplacingMember', `${member} is still a member.`);
-  const { size = 0, readyMembers, wantedSize } = cluster.status ?? {};
-  if (size > 0 && readyMembers === wantedSize && size === wantedSize)
+  const { size = 0, wantedSize } = cluster.status ?? {};
+  if (size > 0 && healthyVoterCount(cluster.status) === wantedSize && size === wantedSize)
     return { kind: 'succeeded', reason: 'Succeeded', message: `${member} has left, and a new member votes.` };
   return progressWithClusterPlan(cluster, 'ReplacingMember', `${member} has left. The new member does not vote yet.`);
 }

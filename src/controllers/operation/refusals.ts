@@ -100,15 +100,20 @@ export function whyMemberTaskCannotBegin(o: ObservedOperation, cluster: EtcdClus
   );
 }
 
+/** Operator and agents ask members directly, so a voter counts also if its Pod is not Ready. */
+export const healthyVoterCount = (status: EtcdCluster['status']): number =>
+  (status?.readyMembers ?? 0) + (status?.members ?? []).filter(({ heldBackBy }) => heldBackBy !== undefined).length;
+
 /** Refuses an operation on a cluster that is being deleted, and makes it wait during hibernation or without quorum. */
 export function whyClusterUnavailable({ metadata, spec, status }: EtcdCluster): OperationProgress | undefined {
-  const { size = 0, readyMembers = 0, plan } = status ?? {};
+  const { size = 0, plan } = status ?? {};
+  const healthy = healthyVoterCount(status);
   if (metadata?.deletionTimestamp !== undefined)
     return refusedProgress('ClusterDeleting', 'the cluster is being deleted');
   if (spec.size === 0) return waitingProgress('ClusterHibernated', 'spec.size of the cluster is 0');
-  if (readyMembers >= quorumSize(size)) return undefined;
+  if (healthy >= quorumSize(size)) return undefined;
   const state = plan?.reason === 'MembersSlow' ? 'answer in time: etcd runs, but is too slow' : 'are healthy';
-  return waitingProgress('QuorumLost', `only ${String(readyMembers)} of ${String(size)} members ${state}`);
+  return waitingProgress('QuorumLost', `only ${String(healthy)} of ${String(size)} members ${state}`);
 }
 
 /** Makes an operation wait while its cluster is paused. */

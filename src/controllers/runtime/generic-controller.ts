@@ -193,7 +193,7 @@ async function writeReport<K extends Subject, O extends Record<K, WithConditions
   const object = o[subject];
   const status = report(o, plan);
   if (deepEqual(status, object.status)) return o;
-  const written = await writeStatusWithCRDFallback(ports, kind, object, status, withoutNewerFields);
+  const written = await writeStatusWithCRDFallback(ports, kind, object, status, [withoutNewerFields]);
   const news = conditionsFingerprint(status) === conditionsFingerprint(object.status) ? undefined : event(plan, status);
   for (const content of [news, foreignEndpointEvent(object.status, status)])
     if (content !== undefined) ports.onNews(object, content);

@@ -40,19 +40,19 @@ export async function writeStatus<T extends KubeObject & { readonly status?: unk
 }
 
 /**
- * Writes the status, and retries without newer fields if it is invalid. An operator that is not allowed to read CRDs
+ * Writes the status, and retries with one fallback after another if it is invalid. An operator that is not allowed to read CRDs
  * can run on those of an earlier release.
  */
 export async function writeStatusWithCRDFallback<
   T extends KubeObject & { readonly status?: unknown },
   S extends T['status'],
->(writer: GuardedWriter, kind: Kind<T>, object: T, status: S, withoutNewerFields: (status: S) => S): Promise<T> {
+>(writer: GuardedWriter, kind: Kind<T>, object: T, status: S, fallbacks: readonly ((status: S) => S)[]): Promise<T> {
   try {
     return await writeStatus(writer, kind, object, status);
   } catch (error) {
-    const older = withoutNewerFields(status);
-    if (!(error instanceof KubeError) || error.code !== 'Invalid' || deepEqual(older, status)) throw error;
-    return writeStatus(writer, kind, object, older);
+    const older = fallbacks.map((withoutFields) => withoutFields(status)).find((each) => !deepEqual(each, status));
+    if (!(error instanceof KubeError) || error.code !== 'Invalid' || older === undefined) throw error;
+    return writeStatusWithCRDFallback(writer, kind, object, older, fallbacks);
   }
 }
 

@@ -488,6 +488,7 @@ export const fields = {
     'status.members.role',
     'status.members.leader',
     'status.members.healthy',
+    'status.members.heldBackBy',
     'status.members.degraded',
     'status.members.version',
     'status.members.dbSize',

@@ -157,8 +157,19 @@ export const availableConditionOf = (status: EtcdClusterStatus | undefined): Con
   status?.conditions?.find(({ type }) => type === 'Available');
 
 /**
- * Whether the cluster was available since the operation was accepted, or possibly was. Members that a person has given
- * up can have newer writes now.
+ * Since when etcd has committed no write, also not over open connections; milliseconds since the epoch. Undefined if
+ * it possibly still does: Available=False does not prove the end of writes.
+ */
+export function writesStoppedAt(status: EtcdClusterStatus | undefined): number | undefined {
+  const stopped = status?.conditions?.find(
+    ({ type, reason }) => type === 'WritesStopped' || (type === 'Available' && reason === 'Hibernated'),
+  );
+  return stopped && parseTimeMs(stopped.lastTransitionTime);
+}
+
+/**
+ * Whether the cluster accepted writes since the operation was accepted, or possibly did. Members that a person has given
+ * up can have newer writes now. The time of Available begins anew whenever writes stop or resume.
  */
 export const isLaterOutage = (status: EtcdClusterStatus | undefined, acceptedAt: number): boolean =>
   isAfterAcceptance(acceptedAt, parseTimeMs(availableConditionOf(status)?.lastTransitionTime ?? ''));

@@ -95,8 +95,12 @@ export const personReasons = {
     'Fix the cause in the message: the operator retries. An EtcdOperation of type CheckIntegrity compares by full hashes. `integrity.checkAtBoot: false` continues without a comparison, and restarts the members.',
   ),
   SidecarFailing: person(
-    'A sidecar does not start or keeps exiting, so its member gets no clients. etcd is not affected.',
-    'Read the log of the sidecar, and correct or remove it in `pod.sidecars`. The operator replaces no member for it.',
+    'A sidecar does not start, keeps exiting or stays unready, so its member gets no clients.',
+    'Read the log of the sidecar, and correct or remove it: in `pod.sidecars`, or in the tool that injects it. The operator replaces no member for it.',
+  ),
+  MemberNotReady: person(
+    'The Pod of a healthy voter has not been Ready for five minutes, so it gets no clients.',
+    'Correct what the message names, such as the controller of a readiness gate. The operator replaces no member for it.',
   ),
   RolloutStalled: person(
     'A change of the spec or version does not work, or a new Pod does not start. The rollout has stopped.',

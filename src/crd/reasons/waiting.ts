@@ -13,7 +13,7 @@ export const waitingReasons = {
     'Nothing. Each replica of the operator creates 16 clusters at a time, and 4 while it repairs another one.',
   ),
   WaitingForMembers: waiting(
-    'New members are not ready yet.',
+    'Members are not ready yet.',
     'Usually nothing. If this lasts, look at `status.members`: it says what each Pod lacks (a node, a volume, an image). To give a new member up, delete its PVC; another one is created.',
   ),
   WaitingForStart: waiting('The first members are starting.', 'Nothing. If this lasts, read the logs of the Pods.'),

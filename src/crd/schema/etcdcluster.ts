@@ -290,7 +290,6 @@ export type {
   Condition,
   ConditionStatus,
   EtcdClusterStatus,
-  MemberRole,
   MemberStatus,
   PastPlan,
   PlanKind,

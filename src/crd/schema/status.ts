@@ -4,6 +4,7 @@ import { Type, type Static } from '@sinclair/typebox';
 import { bootstrapStatusSchema, deferredSpecHashSchema, restoreStatusSchema } from './bootstrap-status.ts';
 import { checkNoteSchema } from './check.ts';
 import { backupStatusSchema, historyIntegrityFields } from './history.ts';
+import { memberStatusSchema } from './member-status.ts';
 import { messages } from './messages.ts';
 import { phases, type Phase } from './phases.ts';
 import { rebalanceStatusSchema } from './placement.ts';
@@ -19,40 +20,9 @@ import { certificateTimeFields } from './tls.ts';
 import { canReseedStandbyCEL, standbyPhaseForwardRule, standbyStatusSchema } from './standby.ts';
 import { switchStatusSchema } from './switch.ts';
 
-/**
- * A member's role in the status: voter, learner, joining (prepared, but etcd does not know it yet) or removed (it has
- * left etcd, and its Pod or PVC still exists).
- */
-export type MemberRole = 'voter' | 'learner' | 'joining' | 'removed';
 /** Whether the operator acts, waits, needs a person, or has nothing to do. */
 export type PlanKind = 'Act' | 'Wait' | 'Stalled' | 'Settled';
 export type ConditionStatus = 'True' | 'False' | 'Unknown';
-
-const memberStatusSchema = object('A member of the cluster, or one that is being prepared.', {
-  name: text('Name of the member, its Pod and its PVC.', { maxLength: 63 }),
-  id: Type.Optional(text('Member ID in hexadecimal, as etcd prints it. Absent until etcd knows the member.')),
-  role: openEnum<MemberRole>(
-    'One of voter, learner, joining or removed. Joining: etcd does not know the member yet. Removed: the member has left etcd, but its Pod or PVC still exists.',
-  ),
-  leader: Type.Optional(flag('True for the leader.')),
-  healthy: flag('The member answers, and is connected to a quorum.'),
-  degraded: Type.Optional(
-    text('Why the member serves worse than its peers: SlowDisk, SlowAnswers, Stuck or Partitioned.', { maxLength: 32 }),
-  ),
-  version: Type.Optional(text('The etcd version that the member reports.')),
-  dbSize: Type.Optional(size('Size of the database file of the member.')),
-  dbSizeInUse: Type.Optional(size('The part of the file that holds data. Defragmentation frees the rest.')),
-  defragmentedTime: Type.Optional(
-    time('When the operator last defragmented the database while the member ran. A start can defragment it too.'),
-  ),
-  node: Type.Optional(text('The node of the Pod.')),
-  zone: Type.Optional(text('The zone of that node. Absent if it has none, or the operator cannot read Nodes.')),
-  volume: Type.Optional(
-    text('The PersistentVolume with the data. While it exists, the data can come back, also without its PVC.'),
-  ),
-  sinceTime: Type.Optional(time('When role, leader, healthy, version or message changed last.')),
-  message: Type.Optional(text('Why the member is degraded or not healthy.', { maxLength: 4096 })),
-});
 
 /** The length limit of the texts in `status.plan`. */
 const shortText = { maxLength: 1024 };
@@ -249,8 +219,8 @@ export const clusterStatusSchema = object(
     targetVersion: Type.Optional(text('The version that all members are going to run.', { maxLength: 32 })),
     size: Type.Optional(integer('Number of voters.')),
     wantedSize: Type.Optional(integer('Number of voters that the last valid spec asks for.')),
-    readyMembers: Type.Optional(integer('Number of healthy voters.')),
-    membersReady: Type.Optional(text('Healthy voters and wanted voters, such as 3/3.')),
+    readyMembers: Type.Optional(integer('Number of healthy voters whose Pod is Ready.')),
+    membersReady: Type.Optional(text('Ready voters and wanted voters, such as 3/3.')),
     failuresTolerated: Type.Optional(
       integer('How many more voters the cluster can lose before it accepts no writes. Absent where this is unknown.'),
     ),
@@ -325,7 +295,7 @@ export const clusterStatusSchema = object(
     history: Type.Optional(list('The last 20 plans, the newest first.', pastPlanSchema, 20)),
     conditions: Type.Optional(
       list(
-        'Ready, Reconciling, Stalled, Available, UpToDate, Degraded, BackedUp, ReadyToSwitch.',
+        'Ready, Reconciling, Stalled, Available, WritesStopped, UpToDate, Degraded, BackedUp, ReadyToSwitch.',
         conditionSchema,
         32,
         ['type'],

@@ -29,7 +29,9 @@ export async function actualStateOf(env: TestEnv): Promise<ActualState> {
   const ending = await shuttingDown(env);
   const stays = serving.filter((address) => !ending.includes(address));
   const open = (await env.others.list(podKind, {})).items.some(
-    (pod) => findPodCondition(pod, inQuorumGate)?.status === 'True',
+    (pod) =>
+      pod.metadata?.deletionTimestamp === undefined &&
+      ['Ready', inQuorumGate].every((type) => findPodCondition(pod, type)?.status === 'True'),
   );
   const count = { voters: voters.length, ours: ours.length, serving: stays.length };
   return { hasQuorum: leads && stays.length > 0, ...count, open };
@@ -76,14 +78,14 @@ function expectHeadline(status: EtcdClusterStatus): void {
   });
 }
 
-/** Asserts that status messages are complete sentences, and that exactly the unhealthy members have a message. */
+/** Asserts that status messages are complete sentences, and that exactly the unhealthy and unready members have a message. */
 function expectWellFormedMessages({ plan, members = [], conditions = [] }: EtcdClusterStatus): void {
   const sentences = [...textsOf(plan), ...conditions.map(({ message }) => message)];
   expect(
     sentences.filter((sentence) => !/^[^ ].*[.…]$/s.test(sentence) || /undefined|\.\.|  |: \.|: ;/.test(sentence)),
   ).toEqual([]);
   expect(members.filter((m) => !m.healthy && !m.message)).toEqual([]);
-  expect(members.filter((m) => m.healthy && m.message !== undefined)).toEqual([]);
+  expect(members.filter((m) => m.healthy && (m.message === undefined) !== (m.heldBackBy === undefined))).toEqual([]);
 }
 
 /** All messages, suggested actions and the next step in `status.plan`. */
@@ -128,11 +130,12 @@ function expectedReport(truth: ActualState, status: EtcdClusterStatus): Reported
   if (isUnknowable(truth, why)) return { available: 'Unknown', failuresTolerated: undefined, degraded: true };
   const failuresTolerated = Math.max(0, serving - quorumSize(voters));
   if (!hasQuorum) return { available: 'False', failuresTolerated: 0, degraded: true };
+  const isStuck = voters < (status.wantedSize ?? 0) && isConditionTrue(status, 'Stalled');
   const available = isOpenToClients(truth, status, why) ? 'True' : 'False';
   return {
     available,
     failuresTolerated,
-    degraded: [stopsWrites(status), isRefused, serving < ours, voters === 2].includes(true),
+    degraded: [stopsWrites(status), isRefused, serving < ours, voters === 2, isStuck].includes(true),
   };
 }
 

@@ -21,6 +21,26 @@ const jsonPatchAdd = (path: string, value: string): string =>
   `JSONPatch{op: "add", path: "/spec/${path}", value: ${value}}`;
 
 /**
+ * A MutatingAdmissionPolicy spec that injects the native sidecar `mesh-proxy` into members. It is ready while the file
+ * `flag` does not exist. `image`: of busybox.
+ */
+export function memberProxyPolicy(image: string, flag: string): object {
+  const type = 'Object.spec.initContainers.readinessProbe';
+  const command = JSON.stringify(['/bin/busybox', 'test', '!', '-e', flag]);
+  const probe = `${type}{exec: ${type}.exec{command: ${command}}, periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 1}`;
+  const more = `, restartPolicy: "Always", readinessProbe: ${probe}`;
+  const proxy = celContainer('initContainers', 'mesh-proxy', image, sleepUntilSigtermScript(0), more);
+  const expression = `[${jsonPatchAdd('initContainers', '[]')}, ${jsonPatchAdd('initContainers/0', proxy)}]`;
+  // `applyPolicy` tries a Pod without labels.
+  const isMember = `!has(object.metadata.labels) || '${labels.member}' in object.metadata.labels`;
+  return {
+    matchConditions: [{ name: 'member', expression: `!has(object.spec.initContainers) && (${isMember})` }],
+    mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression } }],
+    reinvocationPolicy: 'Never',
+  };
+}
+
+/**
  * A MutatingAdmissionPolicy spec that injects sidecars and an init container, as a service mesh does, into all Pods but
  * members. `image`: of busybox.
  */

@@ -10,6 +10,7 @@ import { diagnose } from './diagnosis/diagnose.ts';
 import { isNewMember } from './identity.ts';
 import { isStartAwaited } from './integrity/starts.ts';
 import { isOnDeadNode, isStrayLearner, isVoter, leaderOf, raftIndexOf, isSlow } from './members.ts';
+import { isUnrouted } from './membership/unready.ts';
 import { volumeTimers } from './storage/volumes.ts';
 import { isPaused } from './wanted.ts';
 
@@ -29,9 +30,11 @@ export function runningTimers(o: Observed): readonly Timer[] {
 function memberTimers(o: Observed): readonly Timer[] {
   const volumes = o.members.flatMap(volumeTimers);
   if (!o.membership.known) return [...volumes, ...o.members.flatMap(timersWithoutQuorum)];
-  if (isPaused(o)) return volumes;
+  const unrouted = o.members.flatMap((m) => timerIf(isUnrouted(o, m), timer('unrouted', m)));
+  if (isPaused(o)) return [...volumes, ...unrouted];
   return [
     ...volumes,
+    ...unrouted,
     ...o.members.flatMap((m) => (isVoter(m) ? voterTimers(o, m) : joiningTimers(o, m))),
     ...o.foreign.filter(isStrayLearner).map((m) => timer('stray', m)),
     ...connectionTimers(o),

@@ -44,6 +44,11 @@ export function describeSidecar({ name, injected, problem, unready, runningSince
   return `${sidecar} ${runningSince === undefined ? 'does not run' : 'runs, but is not ready'}`;
 }
 
+export function describeFailingSidecar(o: Observed, m: ObservedMember): string | undefined {
+  const sidecar = failingSidecarOf(o, m);
+  return sidecar && describeSidecar(sidecar);
+}
+
 /** Says why the sidecars of the member are not proven yet, as a part of a sentence. */
 export function describeUnprovenSidecar(o: Observed, m: ObservedMember): string | undefined {
   const sidecar = unprovenSidecarOf(o, m);

@@ -16,6 +16,8 @@ const timerKinds = {
   unwell: byID,
   /** A voter is healthy, and its Pod is not Ready. */
   unready: byID,
+  /** The same, while the operator wants it to get clients. */
+  unrouted: byID,
   /** A voter is not back after a restart for a new spec. */
   unstarted: byName,
   /** A healthy voter waits for the comparison of its start. */

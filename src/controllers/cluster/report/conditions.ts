@@ -9,30 +9,27 @@ import { agentResourceWarnings } from '../../../crd/validate.ts';
 import { extraFeatureGatesOf } from '../../../etcd/arguments.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
 import { previousCronTimes } from '../../../values/cron.ts';
-import { formatList, retryingMessage, withFullStop } from '../../../values/sentence.ts';
+import { withFullStop } from '../../../values/sentence.ts';
 import { isInFuture, rfc3339 } from '../../../values/time.ts';
-import { isAnnouncingVoter } from '../assess/announcement.ts';
 import { diagnose } from '../assess/diagnosis/diagnose.ts';
-import { clusterName, isRecovering, isBeforeBootstrap, latchedClusterID } from '../assess/identity.ts';
-import { isAlarmRaised } from '../assess/integrity/alarms.ts';
-import { healthyVoters, isHealthy, presumedVoters, voterCount } from '../assess/members.ts';
-import { isBehindSpec, isOutdated, membersToUpdate } from '../assess/outdated.ts';
+import { clusterName, latchedClusterID } from '../assess/identity.ts';
+import { presumedVoters, voterCount } from '../assess/members.ts';
+import { isBehindSpec, isOutdated } from '../assess/outdated.ts';
 import { hasOldGoLimit, resizeImpossibleReason } from '../assess/rollout/resize.ts';
 import { formatRestartReason } from '../assess/rollout/restart.ts';
-import { failingSidecarOf } from '../assess/sidecars.ts';
 import { volumeShortfall } from '../assess/storage/volumes.ts';
 import { formatUpgradePath, upgradePath } from '../assess/versions/upgrade-path.ts';
-import { isClusterBeingDeleted, isHibernated, specProblems } from '../assess/wanted.ts';
+import { isHibernated, specProblems } from '../assess/wanted.ts';
 import { memberArguments } from '../desired/arguments.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { ScheduleFacts } from '../observed/snapshots.ts';
-import { replacementOf } from '../observed/standby/fence.ts';
 import type { Plan } from '../plan.ts';
 import { slownessOf } from '../rules/degraded/degraded.report.ts';
-import { quorumOutageOf } from '../rules/outages/quorum.rule.ts';
+import { availableCondition, degradedCondition, withWritesStopped } from './availability.ts';
 import { combineBackupConditions } from './backup.ts';
-import { clusterHealthOf, hasWantedMembers, conditionOf } from './health.ts';
+import { clusterHealthOf, hasWantedMembers, conditionOf, formatAllNames } from './health.ts';
+import { remainingMembersToUpdate } from './phase.ts';
 import {
   refusalCauseOf,
   isRefusedForLong,
@@ -48,14 +45,15 @@ export function clusterConditions(o: Observed, plan: Plan, failure?: ReportedFai
   const backup = combineBackupConditions(o, scheduledBackupCondition(o));
   const now: Record<string, ConditionState> = {
     ...(isRefusedForLong(o, plan, failure) ? refusedStepConditions(plan, failure) : kstatusConditions(o, plan)),
-    Available: replacementOf(o) === undefined ? availableCondition(o) : { ...replacedCause, status: 'False' },
+    Available: availableCondition(o),
     UpToDate: upToDateCondition(o, plan),
-    Degraded: degradedCondition(o, failure),
+    Degraded: degradedCondition(o, plan, failure),
     ...standbyConditions(o, failure),
     ...readyToSwitchCondition(o, plan, failure),
     ...(backup === undefined ? {} : { BackedUp: backup }),
   };
-  return Object.entries(now).map(([type, verdict]) => buildCondition(o.cluster, o.now, type, verdict));
+  const conditions = Object.entries(now).map(([type, verdict]) => buildCondition(o.cluster, o.now, type, verdict));
+  return withWritesStopped(o, conditions);
 }
 
 /**
@@ -118,58 +116,9 @@ function notStalledMessage(o: Observed, { kind, held }: Plan): string {
     : 'The cluster works, but `status.plan.also` has a warning.';
 }
 
-/** The condition Available: whether clients can read and write now. */
-function availableCondition(o: Observed): ConditionState {
-  if (isHibernated(o) && healthyVoters(o).length === 0) return hibernatedCondition;
-  if (isRecovering(o)) return { ...recoveringCause, status: 'False' };
-  if (isBeforeBootstrap(o)) return notBootstrappedCondition;
-  if (isShuttingDown(o)) return deletingCondition;
-  const outage = quorumOutageOf(o);
-  if (outage !== undefined) {
-    const { reason } = outage.verdict;
-    return conditionOf(outage.state === 'operatorCutOff' ? 'Unknown' : 'False', reason, reasons[reason].meaning);
-  }
-  const serving = `${String(healthyVoters(o).length)} of ${String(voterCount(o))} voters answer.`;
-  return alarmCondition(o, 'False') ?? noReadyMemberCondition(o) ?? conditionOf('True', 'QuorumServes', serving);
-}
-
-/**
- * Available=False if the client Service has no member, for example until the operator has compared the data after an
- * outage.
- */
-const noReadyMemberCondition = (o: Observed): ConditionState | undefined =>
-  o.members.some((m) => m.pod?.inQuorum === true && failingSidecarOf(o, m) === undefined)
-    ? undefined
-    : { status: 'False', reason: 'NoReadyMember', message: 'Clients cannot use any member yet.' };
-
-/** The condition if the cluster has its quorum, but an alarm or a fence stops writes. */
-function alarmCondition(o: Observed, status: ConditionState['status']): ConditionState | undefined {
-  if (replacementOf(o) !== undefined) return { ...replacedCause, status };
-  const reason = isAlarmRaised(o, 'CORRUPT') ? 'Corrupt' : isAlarmRaised(o, 'NOSPACE') ? 'NoSpace' : undefined;
-  return reason && { status, reason, message: `etcd refuses writes. ${reasons[reason].meaning}` };
-}
-
-/** Reason and message of conditions after another cluster has taken over from this one. */
-const replacedCause = { reason: 'Replaced', message: reasons.Replaced.meaning };
-/** Reason and message of conditions while the first member gets its data back in a recovery. */
-const recoveringCause = { reason: 'Recovering', message: 'Clients wait until the first member has its data back.' };
-/** The state of Available and Degraded while the cluster is being created. */
-const notBootstrappedCondition = conditionOf('False', 'NotBootstrapped', 'The cluster is being created.');
-
-const hibernatedCondition = conditionOf('False', 'Hibernated', 'No member runs, because the size is 0.');
-
-/**
- * Whether the cluster or its namespace is being deleted, and quorum is gone. Members end one after another then, so
- * that is no alarm.
- */
-const isShuttingDown = (o: Observed): boolean =>
-  (isClusterBeingDeleted(o) || o.isNamespaceEnding === true) && !o.membership.known;
-/** The state of Available and Degraded while a deleted cluster shuts down. */
-const deletingCondition = conditionOf('False', 'Deleting', 'The cluster is being deleted.');
-
 /** The condition UpToDate: whether members, volumes and size match the current spec. */
 function upToDateCondition(o: Observed, plan: Plan): ConditionState {
-  const behind = membersToUpdate(o);
+  const behind = remainingMembersToUpdate(o);
   if (behind.length > 0)
     return withResizeFallbackNote(outdatedMembersCondition(o, plan, behind), resizeImpossibleReason(o, behind));
   const small = presumedVoters(o).filter((m) => volumeShortfall(o, m) !== undefined);
@@ -244,9 +193,6 @@ function outdatedMembersCondition(o: Observed, plan: Plan, behind: readonly Obse
   );
 }
 
-/** Lists the names of all these members for a message, without shortening the list. */
-const formatAllNames = (members: readonly ObservedMember[]): string => formatList(members.map(({ name }) => name));
-
 /** Notes on settings of the spec that the running version of etcd does not have. */
 function unsupportedSettingNotes(o: Observed): readonly string[] {
   const member = o.members.find((m) => m.latch.version !== undefined);
@@ -269,43 +215,6 @@ function pendingFeatureGateNotes(o: Observed, gates: readonly string[]): readonl
   if (without.length === 0) return [];
   return [`The feature gates for etcd.extraArgs reach ${formatAllNames(without)} with the next restart.`];
 }
-
-/** The condition Degraded. It only names unhealthy members: `status.members` says what is wrong with each. */
-function degradedCondition(o: Observed, failure: ReportedFailure | undefined): ConditionState {
-  const sick = presumedVoters(o).filter((m) => !isHealthy(m) && !isAnnouncingVoter(o, m));
-  const unhealthy = sick.length === 0 ? [] : [`Not healthy: ${formatAllNames(sick)}.`];
-  if (failure?.degrades === true)
-    return conditionOf('True', failure.reason, [retryingMessage(failure.message), ...unhealthy].join(' '));
-  if (isHibernated(o)) return hibernatedCondition;
-  if (isRecovering(o)) return { ...recoveringCause, status: 'True' };
-  if (isBeforeBootstrap(o)) return notBootstrappedCondition;
-  if (isShuttingDown(o)) return deletingCondition;
-  if (sick.length > 0) return { status: 'True', reason: 'MembersUnhealthy', message: unhealthy.join('') };
-  return alarmCondition(o, 'True') ?? healthyVotersCondition(o);
-}
-
-/**
- * Degraded while no voter has failed: True if they are slow, or only two. With a large database, a third needs minutes
- * to copy it.
- */
-function healthyVotersCondition(o: Observed): ConditionState {
-  const slow = slownessOf(o);
-  if (slow !== undefined) return { status: 'True', reason: slow.reason, message: slow.message };
-  if (voterCount(o) === 2)
-    return conditionOf('True', 'TwoVoters', 'Writes stop if any voter fails: the cluster has only two.');
-  return o.members.some((m) => isAnnouncingVoter(o, m))
-    ? conditionOf('False', 'WaitingForMembers', 'No voter has failed, but a new one serves no clients yet.')
-    : conditionOf('False', 'AllHealthy', allHealthyMessage(o));
-}
-
-/**
- * The message of Degraded=False. Of voters that another tool added, the operator knows only the entry in the membership
- * list.
- */
-const allHealthyMessage = (o: Observed): string =>
-  o.foreign.some((m) => !m.isLearner)
-    ? 'All voters that this operator created are healthy. The others are unknown.'
-    : 'All voters are healthy.';
 
 // Whether the schedules of a cluster take their snapshots.
 // Danger avoided: snapshots have failed for weeks, and everybody notices when one is needed.

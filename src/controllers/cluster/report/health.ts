@@ -1,14 +1,19 @@
 // Whether a cluster is Ready, Reconciling or Stalled. Pure.
 import type { ConditionState } from '../../../crd/conditions.ts';
 import { healthOfWait, pendingHealthOf, type Health } from '../../../crd/health.ts';
+import { formatList } from '../../../values/sentence.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { healthyVoters, voterCount } from '../assess/members.ts';
+import { hasRoutedMember, hasUnreadyVoter } from '../assess/membership/unready.ts';
 import { areAllReplicating, isStandbyCluster } from '../assess/standby/standby.ts';
-import { isHibernated } from '../assess/wanted.ts';
+import { isHibernated, wantedSize } from '../assess/wanted.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
 
 export function clusterHealthOf(o: Observed, plan: Plan): Health {
+  // What clients get decides, also if no rule has an objection.
+  if (plan.reason === 'Settled' && !hasWantedMembers(o)) return 'reconciling';
   if (plan.kind !== 'wait') return ({ settled: 'ready', act: 'reconciling', stalled: 'stalled' } as const)[plan.kind];
   // A wait can be the result of other work, such as a learner that copies the data.
   const isWorking = plan.held.some(({ reason }) => pendingHealthOf(reason, Infinity, 'ready') === 'reconciling');
@@ -28,14 +33,25 @@ function timeWithoutProgressMs({ cluster: { status }, now }: Observed, { reason 
 }
 
 /**
- * Whether the members are as the spec asks: all healthy voters, all following as a standby, or none running at size 0.
+ * Whether the members are as the spec asks: all healthy voters that get clients, all following as a standby, or none running at size 0.
  */
 export function hasWantedMembers(o: Observed): boolean {
   if (isHibernated(o)) return o.members.every((m) => m.pod === undefined);
   if (isStandbyCluster(o)) return areAllReplicating(o);
   const { size } = o.cluster.spec;
-  return o.membership.known && voterCount(o) === size && healthyVoters(o).length === size;
+  const areAllHealthy = o.membership.known && voterCount(o) === size && healthyVoters(o).length === size;
+  return areAllHealthy && hasRoutedMember(o) && !hasUnreadyVoter(o);
 }
+
+/** Whether the cluster has fewer voters than its size, and gets no more without a person. */
+export const isStuckWithFewerVoters = (o: Observed, plan: Plan): boolean =>
+  o.membership.known &&
+  voterCount(o) < wantedSize(o) &&
+  (['stalled', 'overdue'].includes(clusterHealthOf(o, plan)) || plan.held.some(({ kind }) => kind === 'stalled'));
+
+/** Lists the names of all these members for a message, without shortening the list. */
+export const formatAllNames = (members: readonly ObservedMember[]): string =>
+  formatList(members.map(({ name }) => name));
 
 export const conditionOf = (status: ConditionState['status'], reason: string, message: string): ConditionState => ({
   status,

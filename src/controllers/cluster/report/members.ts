@@ -1,20 +1,25 @@
 // `status.members`. Pure.
-import type { MemberRole, MemberStatus } from '../../../crd/schema/etcdcluster.ts';
+import { inQuorumGate } from '../../../crd/labels.ts';
+import type { MemberStatus } from '../../../crd/schema/etcdcluster.ts';
+import type { MemberRole } from '../../../crd/schema/member-status.ts';
 import type { DatabaseSpace } from '../../../etcd/standby-space.ts';
 import { formatBytes } from '../../../values/quantity.ts';
 import { truncate } from '../../../values/sentence.ts';
 import { sinceOrNow } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { openIncidentOf } from '../assess/degraded/incidents.ts';
+import type { Clients } from '../assess/diagnosis/clients.ts';
+import { diagnose } from '../assess/diagnosis/diagnose.ts';
 import { detailedMemberProblem } from '../assess/diagnosis/messages.ts';
 import { hasStarted, isFormerMember } from '../assess/identity.ts';
 import { reachableAnswerOf, isHealthy, leaderOf, presumedVoters } from '../assess/members.ts';
 import { placeOf } from '../assess/membership/placement.ts';
-import { describeSidecar, failingSidecarOf } from '../assess/sidecars.ts';
+import { describeFailingSidecar } from '../assess/sidecars.ts';
 import { throttledSize } from '../assess/storage/space.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { describeIncident } from '../rules/degraded/degraded.ts';
+import { describeHoldback } from '../rules/membership/readiness.ts';
 
 /** `status.members`: one entry for each member that has not left. */
 export const memberStatuses = (o: Observed): MemberStatus[] =>
@@ -56,20 +61,31 @@ function memberStateOf(o: Observed, m: ObservedMember) {
   const role = memberRoleOf(o, m);
   const healthy = role !== 'removed' && isHealthy(m);
   const incident = describeIncident(o, m);
-  const sidecar = failingSidecarOf(o, m);
+  const heldBackBy = healthy && role === 'voter' ? holdbackOf(diagnose(o, m).clients) : undefined;
   const problems = [
     incident && `it ${incident}`,
     healthy ? undefined : unhealthyMessage(o, m, role),
-    sidecar && describeSidecar(sidecar),
+    heldBackBy === undefined ? describeFailingSidecar(o, m) : describeHoldback(o, m),
   ].filter(Boolean);
   return {
     name: m.name,
     role,
     leader: leaderOf(o) === m ? true : undefined,
     healthy,
+    heldBackBy,
     degraded: openIncidentOf(o, m)?.cause,
     message: problems.length === 0 ? undefined : truncate(problems.join('; '), 4096),
   };
+}
+
+/** The value of `heldBackBy`. */
+function holdbackOf(clients: Clients): string | undefined {
+  if (clients.state === 'routed') return undefined;
+  if ('name' in clients) return `${clients.by === 'sidecar' ? 'container' : 'readiness gate'} ${clients.name}`;
+  const gate = `readiness gate ${inQuorumGate}`;
+  return { gate, containers: 'container etcd', deletion: 'deletion', noPod: 'deletion', unknown: 'kubelet' }[
+    clients.by
+  ];
 }
 
 /** Says what is wrong with a member, for its entry in `status.members`. */

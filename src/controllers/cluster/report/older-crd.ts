@@ -2,12 +2,20 @@
 // Danger avoided: the API server refuses each status, and so the operator repairs nothing.
 import type { EtcdClusterStatus } from '../../../crd/schema/status.ts';
 
+/** The status without the fields that the CRD of 0.3.0 lacks. Tried first: other fields cannot be observed again. */
+export function withoutNewestFields(status: EtcdClusterStatus): EtcdClusterStatus {
+  const older = structuredClone(status);
+  deleteFields(older.members ?? [], 'heldBackBy');
+  deleteFields([older], 'certificateRenewalDeadline', 'deferredSpecHash');
+  return older;
+}
+
 /**
- * The status without the fields that the older CRD lacks. The operator then decides as it does with a status of that
+ * The status without the fields that any older CRD lacks. The operator then decides as it does with a status of that
  * release.
  */
 export function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus {
-  const older = structuredClone(status);
+  const older = withoutNewestFields(status);
   const { plan, bootstrap, restore, recoveries = [], quorumLoss } = older;
   quorumLoss?.lost.push(...(quorumLoss.damaged ?? []).map(({ name }) => name));
   deleteFields([quorumLoss], 'damaged');
@@ -15,7 +23,6 @@ export function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus
   deleteFields([older], 'externalEndpoints', 'nodePort', 'grownSize', 'networkPolicy');
   deleteFields([older], 'highestRaftIndex', 'highestRevision', 'revisionFromClock', 'originalUID');
   deleteFields([older], 'nodeFailuresTolerated', 'zoneFailuresTolerated', 'rebalance');
-  deleteFields([older], 'deferredSpecHash');
   deleteFields(older.members ?? [], 'degraded', 'zone');
   deleteFields([older.rollout], 'hop');
   deleteFields([older.standby], 'leaderCheck');

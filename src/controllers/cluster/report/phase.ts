@@ -6,8 +6,9 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isAlarmRaised } from '../assess/integrity/alarms.ts';
 import { isAnnouncingVoter } from '../assess/announcement.ts';
 import { diagnose } from '../assess/diagnosis/diagnose.ts';
-import { hasStarted, isRecovering, latchedClusterID } from '../assess/identity.ts';
+import { hasStarted, isFormerMember, isRecovering, latchedClusterID } from '../assess/identity.ts';
 import { isLearner, presumedVoters } from '../assess/members.ts';
+import { hasRoutedMember, hasUnreadyVoter, lastinglyUnreadyVoters } from '../assess/membership/unready.ts';
 import { newMembers } from '../assess/new-members.ts';
 import { isOutdated, isPostponed, membersToUpdate } from '../assess/outdated.ts';
 import { isStandbyCluster } from '../assess/standby/standby.ts';
@@ -18,6 +19,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
 import { slownessOf } from '../rules/degraded/degraded.report.ts';
+import { isStuckWithFewerVoters } from './health.ts';
 import { isRefusedForLong, type ReportedFailure } from './plan.ts';
 import { standbyStatusOf, stoppedMembers } from './standby/standby.ts';
 
@@ -38,8 +40,10 @@ const phasePredicates: PhasePredicates = {
     [plan, ...plan.held].some(({ kind }) => kind === 'stalled') || isRefusedForLong(o, plan, failure),
   Creating: (o) => isBeingCreated(o) && !isRecovering(o),
   // The member that restarts for a change is part of the update.
-  Degraded: (o, _, failure) =>
+  Degraded: (o, plan, failure) =>
     failure?.degrades === true ||
+    isStuckWithFewerVoters(o, plan) ||
+    lastinglyUnreadyVoters(o).length > 0 ||
     isRecovering(o) ||
     slownessOf(o) !== undefined ||
     isAlarmRaised(o, 'NOSPACE') ||
@@ -56,7 +60,10 @@ const phasePredicates: PhasePredicates = {
     newMembers(o).length > 0 ||
     o.members.some((m) => isLearner(m) || isAnnouncingVoter(o, m)),
   Waiting: (o, plan) =>
-    plan.reason === 'ComparingData' || (plan.kind === 'wait' && (!isIntendedWait(plan) || isBehindSpec(o))),
+    !hasRoutedMember(o) ||
+    hasUnreadyVoter(o) ||
+    plan.reason === 'ComparingData' ||
+    (plan.kind === 'wait' && (!isIntendedWait(plan) || isBehindSpec(o))),
   Standby: isStandbyCluster,
   Healthy: () => true,
 };
@@ -74,9 +81,13 @@ const standbyPhasePredicates: PhasePredicates = {
 /** Whether the plan waits because the user has asked for that, as with a pause. */
 const isIntendedWait = ({ reason }: Plan): boolean => natureOf(reason) === 'purpose';
 
+/** A removed member keeps its old Pod or PVC for a while, and is never updated. */
+export const remainingMembersToUpdate = (o: Observed): readonly ObservedMember[] =>
+  membersToUpdate(o).filter((m) => !isFormerMember(o, m));
+
 /** Whether any member or volume does not have the current spec yet. */
 const isBehindSpec = (o: Observed): boolean =>
-  membersToUpdate(o).length > 0 || presumedVoters(o).some((m) => volumeShortfall(o, m) !== undefined);
+  remainingMembersToUpdate(o).length > 0 || presumedVoters(o).some((m) => volumeShortfall(o, m) !== undefined);
 
 /** Whether some first member is yet to start. A first member that is lost later does not bring this phase back. */
 function isBeingCreated(o: Observed): boolean {

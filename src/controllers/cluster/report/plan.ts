@@ -208,14 +208,20 @@ export function planHistory(o: ReportContext, plan: Plan): PastPlan[] {
 const warningReasons = new Set(['MemberDown', 'RestartingStuckMember']);
 
 /**
- * The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy, slow or missing
+ * The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy, unready, slow or missing
  * voters, a recovery, and where a failure ends by itself.
  */
 const degradedReasonOf = (status: EtcdClusterStatus | undefined): string | undefined => {
   const degraded = status?.conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True');
-  return ['MembersUnhealthy', 'MemberDegraded', 'ClusterSlow', 'TwoVoters', 'Recovering'].includes(
-    degraded?.reason ?? '',
-  )
+  return [
+    'MembersUnhealthy',
+    'MembersNotReady',
+    'TooFewVoters',
+    'MemberDegraded',
+    'ClusterSlow',
+    'TwoVoters',
+    'Recovering',
+  ].includes(degraded?.reason ?? '')
     ? undefined
     : degraded?.reason;
 };

@@ -19,7 +19,8 @@ import {
   originalUIDOf,
 } from '../assess/identity.ts';
 import { formatAlarms } from '../assess/integrity/alarms.ts';
-import { reachableAnswerOf, healthyVoters, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
+import { reachableAnswerOf, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
+import { readyVoters } from '../assess/membership/unready.ts';
 import { areZonesKnown, domainFailuresTolerated } from '../assess/membership/placement.ts';
 import { serializeLastGoodSpec, nextTrial } from '../assess/rollout/trial.ts';
 import { neededSpace, throttledSize } from '../assess/storage/space.ts';
@@ -174,7 +175,7 @@ export const plannedRestart = (plan: Plan): string | undefined =>
 function memberCountFields(o: Observed) {
   // A voter that another tool added counts too. The operator cannot check its health, so it counts as down.
   const size = o.membership.known ? voterCount(o) : presumedVoters(o).length;
-  const ready = healthyVoters(o).length;
+  const ready = readyVoters(o).length;
   return {
     size,
     wantedSize: effectiveSize(o),

@@ -75,7 +75,7 @@ export const warningsOf = (o: Observed): readonly Warning[] => warningChecks.fla
 
 /**
  * Warns of members that run without the client Service. They stay Available: writes still reach them at their own
- * addresses, and restores rely on that condition.
+ * addresses.
  */
 function noClientServiceWarning(o: Observed): Warning | undefined {
   const name = clientServiceName(clusterName(o).name);

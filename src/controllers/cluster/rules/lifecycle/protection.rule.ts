@@ -18,7 +18,6 @@ const protectionMissing = wait(
   'ProtectionMissing',
   'The cluster is not protected against deletion: the ValidatingAdmissionPolicy of the operator or its binding is not installed.',
   {
-    isSideNote: true,
     action:
       'Install the policy: run `kubectl apply -k manifests/policy`, or set deletionProtection.enabled=true in the Helm chart.',
   },
@@ -30,7 +29,6 @@ const protectionUnknown = wait(
   'ProtectionUnknown',
   'Deletion protection is unknown: the operator is not allowed to read ValidatingAdmissionPolicies.',
   {
-    isSideNote: true,
     action: `Check it: \`kubectl get validatingadmissionpolicy,validatingadmissionpolicybinding -l ${policyLabelSelectors.join()}\`.`,
   },
 );

@@ -161,5 +161,5 @@ function reportTerminatingPods(o: Observed): RuleVerdict | undefined {
   if (ending.length === 0) return undefined;
   const [action] = deadNodeAdvice(o, ending);
   const message = `Kubernetes has not ended ${formatDeletedPods(o, ending)} yet. No other change waits for that.`;
-  return wait('WaitingForRemovedPod', message, { isSideNote: true, ...withoutUndefined({ action }) });
+  return wait('WaitingForRemovedPod', message, withoutUndefined({ action }));
 }

@@ -8,6 +8,7 @@ import { isConnected } from '../../assess/connections.ts';
 import { updatedIncident } from '../../assess/degraded/incidents.ts';
 import { isKeptFromClients } from '../../assess/degraded/mitigation.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
+import { clientsProblem } from '../../assess/diagnosis/messages.ts';
 import { isRunning } from '../../assess/diagnosis/server.ts';
 import { isLatched } from '../../assess/identity.ts';
 import {
@@ -20,6 +21,7 @@ import {
 } from '../../assess/members.ts';
 import { isGateHeldForComparison } from '../../assess/integrity/starts.ts';
 import { staysWithdrawn } from '../../assess/membership/withdrawal.ts';
+import { describeFailingSidecar } from '../../assess/sidecars.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Step } from '../../steps/step.ts';
@@ -34,6 +36,17 @@ export function readinessGateSteps(o: Observed, m: ObservedMember): Step[] {
   const { uid } = m.pod;
   const note = noteIncident(m, updatedIncident(o, m));
   return [{ kind: 'SetInQuorum', member: m.name, uid, inQuorum, reason, message, at: rfc3339(o.now) }, ...note];
+}
+
+/** Why a member gets no clients, with the reason for which the operator keeps its own gate closed. */
+export function describeHoldback(o: Observed, m: ObservedMember): string | undefined {
+  const failing = describeFailingSidecar(o, m);
+  if (failing !== undefined) return failing;
+  const problem = clientsProblem(o, m);
+  if (problem === undefined || m.pod?.inQuorum !== false || m.pod.deleting) return problem;
+  const { inQuorum, reason } = readinessGateOf(o, m);
+  if (reason === notConnectedGate.reason) return `${problem}, because it ${describeMissingConnections(o, m) ?? ''}`;
+  return inQuorum ? problem : `${problem} (${reason})`;
 }
 
 /** Whether only missing connections keep the member's readiness gate closed. */

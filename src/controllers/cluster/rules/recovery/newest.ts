@@ -3,7 +3,7 @@
 // Danger avoided: the writes between that read and the end of the old members are lost. Pure.
 import { clusterPrefix } from '../../../../agent/protocol/names.ts';
 import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
-import { availableConditionOf, lossDetectionDelayMs } from '../../../../crd/helpers/recovery.ts';
+import { availableConditionOf, lossDetectionDelayMs, writesStoppedAt } from '../../../../crd/helpers/recovery.ts';
 import { isSameStore } from '../../../../crd/helpers/same-store.ts';
 import type { ReachedStatus, Restore } from '../../../../crd/schema/restore.ts';
 import { quorumSize } from '../../../../etcd/quorum.ts';
@@ -59,8 +59,7 @@ export function possiblyAcceptsWrites(o: Observed): boolean {
  * read the backup after that time.
  */
 export function lastWritesStoredAt({ cluster, now }: Observed, { readTime }: ReachedStatus): number | undefined {
-  const { status, lastTransitionTime = '' } = availableConditionOf(cluster.status) ?? {};
-  const endedAt = status === 'False' ? parseTimeMs(lastTransitionTime) : now;
+  const endedAt = writesStoppedAt(cluster.status) ?? now;
   const storedAt = endedAt + durationMs(cluster.spec.backup?.history?.interval ?? '2s') + lossDetectionDelayMs;
   return parseTimeMs(readTime) < storedAt ? storedAt : undefined;
 }

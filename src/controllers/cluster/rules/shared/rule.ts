@@ -50,8 +50,6 @@ export interface Held extends VerdictMessages {
   readonly until?: number;
   /** The spec asks for this state. */
   readonly settles?: true;
-  /** Nothing depends on the wait, and the cluster can be Ready. So it is the plan only if there is no other wait. */
-  readonly isSideNote?: true;
 }
 
 /** The steps of a verdict or of a plan. None, unless it acts. */

@@ -7,7 +7,7 @@ import { desiredPod, podHashesOf } from '../../../../../../src/controllers/clust
 import { podFacts } from '../../../../../../src/controllers/cluster/observed/pod.ts';
 import { departuresRule } from '../../../../../../src/controllers/cluster/rules/membership/departures.rule.ts';
 import { rolloutRule } from '../../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
-import { sidecarsRule } from '../../../../../../src/controllers/cluster/rules/rollout/sidecars.rule.ts';
+import { unreadyRule } from '../../../../../../src/controllers/cluster/rules/membership/unready.rule.ts';
 import type { EtcdClusterSpec } from '../../../../../../src/crd/schema/etcdcluster.ts';
 import { connectedTo } from '../../../../../support/builders/leaving-members.ts';
 import {
@@ -47,7 +47,7 @@ const withFirst = (first: ReturnType<typeof pod>) =>
 const failing = { kind: 'stalled', reason: 'SidecarFailing', holds: [] } as const;
 
 describe('the report', () =>
-  testRuleTable(sidecarsRule, {
+  testRuleTable(unreadyRule, {
     'a sidecar that runs is no problem': { given: withFirst(runningFor(1)) },
     'one that crashes is named': {
       given: withFirst(crashing),
