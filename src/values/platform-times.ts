@@ -51,8 +51,9 @@ export const readinessUpdateTimeoutMs = 15_000;
 export const proxyPropagationMs = 2_000;
 
 /**
- * The default of `service.propagationDelay` for a load balancer. Those of aws-load-balancer-controller need two health
- * checks, 10 s apart, to drop or add a target, and up to 10 s pass before the first. Those of ingress-gce are quicker.
+ * The default of `service.propagationDelay` for a load balancer. It allows for two health checks, 10 s apart, and up to
+ * 10 s before the first. Those of ingress-gce are quicker. aws-load-balancer-controller has two only for instance
+ * targets with `externalTrafficPolicy: Local`, and otherwise three: docs/addresses.md advises 45 s for it.
  */
 export const loadBalancerPropagationMs = 30_000;
 

@@ -19,6 +19,21 @@ export async function damageWALRecord(dataDir: string, text: string): Promise<vo
   await file.write('DAMAGED', at);
 }
 
+export const emptyWAL = async (dataDir: string): Promise<void> => truncate(await newestWALOf(dataDir), 0);
+
+/** Gives the WAL record that has this text a type that does not exist. The checksum covers only its data. */
+export async function damageWALRecordType(dataDir: string, text: string): Promise<void> {
+  await using file = await open(await newestWALOf(dataDir), 'r+');
+  const wal = await file.readFile();
+  const target = wal.indexOf(text);
+  if (target < 0) throw new Error(`the WAL in ${dataDir} lacks "${text}"`);
+  // A frame has its length in 8 bytes, and is padded to a multiple of 8. Its record begins with the tag of its type.
+  const endOf = (frame: number) => frame + 8 + 8 * Math.ceil(wal.readUInt32LE(frame) / 8);
+  let frame = 0;
+  while (endOf(frame) <= target) frame = endOf(frame);
+  await file.write(Buffer.of(99), 0, 1, frame + 9);
+}
+
 /** Fills pages of the database with zeros. Default: all but the first two, which describe the file. */
 export async function zeroDatabasePages(dataDir: string, from = 2, to?: number): Promise<void> {
   await using file = await open(databaseOf(dataDir), 'r+');

@@ -86,7 +86,11 @@ const membersDown = `sum by (namespace, name) (etcd_operator_cluster_members{rol
   and ${acceptsWrites}
   unless ${pausedOrDeleted}`;
 
-/** The alerts for etcd members that are down. */
+/** PromQL for the open watches of each cluster. Its members have the job etcd/NAMESPACE/NAME. */
+const watches = (modifier = ''): string =>
+  `sum by (namespace, job) (etcd_debugging_mvcc_watcher_total{job=~"etcd/.+/.+"}${modifier})`;
+
+/** The alerts about members: down, degraded, or at risk. */
 const memberAlerts: readonly Alert[] = [
   {
     name: 'EtcdClusterCannotLoseMember',
@@ -140,6 +144,24 @@ const memberAlerts: readonly Alert[] = [
     diagnosis: `${describeCommand} names the node, the cause and the figures in \`status.plan.also\`.`,
     mitigation:
       'Repair the disk, CPU or network of that node. Or cordon the node, so that the new member runs elsewhere, and run `kubectl etcdc replace-member NAME MEMBER`. The operator [routes around it](high-availability.md#degraded-members), but never replaces a member that is only slow.',
+  },
+  {
+    name: 'EtcdWatchesKeepGrowing',
+    severity: 'warning',
+    // The start of an application is a step, which ends the condition after 15 minutes.
+    expr: `label_replace(
+  ${watches()} > 1000
+  and ${watches()} > ${watches(' offset 15m')},
+  "name", "$1", "job", "etcd/.+/(.+)"
+)`,
+    for: '1h',
+    summary: `etcd cluster ${clusterLabel} has {{ $value }} watches, and their number keeps growing`,
+    meaning: 'The number of open watches has risen for an hour. A client probably never cancels its watches.',
+    impact: 'Each watch needs memory. When a member runs out of it, the client moves on to the next one.',
+    diagnosis:
+      'The panel "Watches" of the dashboard "etcd cluster" shows when the rise began, and on which member. Compare that with the releases of your applications.',
+    mitigation:
+      'Restart that client, which ends its watches, and fix it. More memory only [delays the crash](resources.md#clients).',
   },
 ];
 

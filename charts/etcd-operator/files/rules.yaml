@@ -80,6 +80,20 @@ groups:
           summary: Member {{ $labels.member }} of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} is slow, stuck or partitioned on node {{ $labels.node }}
           description: Clients that are connected to it are slow or fail. If another member fails, all clients depend on it. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` names the node, the cause and the figures in `status.plan.also`.
           runbook_url: docs/alerts.md#etcdmemberdegraded
+      - alert: EtcdWatchesKeepGrowing
+        expr: |-
+          label_replace(
+            sum by (namespace, job) (etcd_debugging_mvcc_watcher_total{job=~"etcd/.+/.+"}) > 1000
+            and sum by (namespace, job) (etcd_debugging_mvcc_watcher_total{job=~"etcd/.+/.+"}) > sum by (namespace, job) (etcd_debugging_mvcc_watcher_total{job=~"etcd/.+/.+"} offset 15m),
+            "name", "$1", "job", "etcd/.+/(.+)"
+          )
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: etcd cluster {{ $labels.namespace }}/{{ $labels.name }} has {{ $value }} watches, and their number keeps growing
+          description: Each watch needs memory. When a member runs out of it, the client moves on to the next one. The panel "Watches" of the dashboard "etcd cluster" shows when the rise began, and on which member. Compare that with the releases of your applications.
+          runbook_url: docs/alerts.md#etcdwatcheskeepgrowing
       - alert: EtcdClusterActionNeeded
         expr: max by (namespace, name, reason) (etcd_operator_cluster_status{phase="ActionNeeded"})
         for: 5m

@@ -44,7 +44,7 @@ export const warningReasons = {
   ),
   MemberCrashed: warning(
     'etcd is in a crash loop on a member. Or in the last hour it was OOM-killed, or has crashed after a restart.',
-    'After an OOM kill, raise the memory in `spec.resources`, and look for large or busy keys with `kubectl etcdc usage NAME`. Otherwise read the log of the previous container.',
+    'After an OOM kill, raise the memory in `spec.resources`, and look for large or busy keys with `kubectl etcdc usage NAME`. If the database is small, look for clients that leak watches or read many keys at once. Otherwise read the log of the previous container.',
   ),
   QuorumDependsOnNode: warning(
     'So many voters share a node that its loss would end the quorum.',

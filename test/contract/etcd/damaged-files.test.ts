@@ -16,7 +16,13 @@ import { minorNames } from '../../../src/etcd/versions.ts';
 import { openStore } from '../../../src/stores/open.ts';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { runRestore } from '../../support/environments/restores.ts';
-import { damageWALRecord, truncateDatabase, zeroDatabasePages } from '../../support/file-damage.ts';
+import {
+  damageWALRecord,
+  damageWALRecordType,
+  emptyWAL,
+  truncateDatabase,
+  zeroDatabasePages,
+} from '../../support/file-damage.ts';
 
 const keys = 300;
 const damageWAL = (dataDir: string) => damageWALRecord(dataDir, 'the value of key-250');
@@ -48,6 +54,8 @@ describe.each(minorNames)('etcd %s', (minor) => {
 
   test.each<[string, string, (folder: string) => Promise<void>]>([
     ['a wrong record', 'WALDamaged', damageWAL],
+    ['a record of an unknown type', 'WALDamaged', (folder) => damageWALRecordType(folder, 'the value of key-250')],
+    ['an empty WAL', 'WALDamaged', emptyWAL],
     ['pages of zeros', 'DatabaseDamaged', zeroDatabasePages],
     ['a lost start of the file', 'DatabaseDamaged', (folder) => zeroDatabasePages(folder, 0, 2)],
     ['a truncated file', 'DatabaseDamaged', (folder) => truncateDatabase(folder, 4)],

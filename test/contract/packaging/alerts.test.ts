@@ -196,6 +196,19 @@ test('a volume of a member that is nearly full, but no other PVC', async () => {
   expect(await mistakes('1m', [{ interval: '1m', input_series: input, promql_expr_test: checks }])).toBe('');
 });
 
+test('watches that keep growing, but not a step, and not a few', async () => {
+  const counts = { leak: '1000+5x100', started: '10+0x20 50000+0x80', few: '10+1x100' };
+  const input = Object.entries(counts).map(([name, values]) => ({
+    series: `etcd_debugging_mvcc_watcher_total{namespace="prod",job="etcd/prod/${name}",pod="a"}`,
+    values,
+  }));
+  const leading = { series: 'etcd_operator_leading', values: '1+0x100' };
+  const checks = [firing('70m', []), firing('90m', ['alertname="EtcdWatchesKeepGrowing", name="leak"'])];
+  expect(await mistakes('1m', [{ interval: '1m', input_series: [...input, leading], promql_expr_test: checks }])).toBe(
+    '',
+  );
+});
+
 test('a history that is late or has never begun, but not one with a long interval, or of a hibernated cluster', async () => {
   const well = { ...down, phase: 'Healthy' as const, members: [], failuresTolerated: 1 };
   const statuses = {

@@ -15,6 +15,8 @@ export type EndCause =
   | 'ReadOnly'
   /** The volume fails reads or writes. */
   | 'IOError'
+  /** The files of the volume belong to another user. */
+  | 'PermissionDenied'
   | 'WALDamaged'
   | 'DatabaseDamaged'
   /** The kernel killed etcd, at its memory limit or on a node without free memory. */
@@ -25,7 +27,8 @@ export function endCauseOf(log = ''): EndCause | undefined {
   const error = lastLogMessage(log);
   const cause = endCausesByError.find(([pattern]) => pattern.test(error))?.[1];
   if (cause === 'ReadOnly' || cause === 'IOError') return namesOtherVolume(error) ? undefined : cause;
-  return cause ?? (isMemoryFault.test(error) && log.includes(pageCheckFrame) ? 'DatabaseDamaged' : undefined);
+  if (cause === 'PermissionDenied') return error.includes(volumePath) ? cause : undefined;
+  return cause ?? endCausesByFrame.find(([ofError, frame]) => ofError.test(error) && frame.test(log))?.[2];
 }
 
 /**
@@ -38,8 +41,9 @@ const endCausesByError: readonly (readonly [RegExp, EndCause])[] = [
   [/no space left on device|disk quota exceeded/, 'DiskFull'],
   [/read-only file system/, 'ReadOnly'],
   [/input\/output error|structure needs cleaning|stale (NFS )?file handle/, 'IOError'],
+  [/permission denied/, 'PermissionDenied'],
   [/failed to repair WAL: unexpected EOF/, 'WALRepairFailed'],
-  [/^(discovery failed|failed to (open|read) WAL[^:]*): (wal|walpb|proto):\s/, 'WALDamaged'],
+  [/^(discovery failed|failed to (open|read) WAL[^:]*): ((wal|walpb|proto):\s|unexpected block type)/, 'WALDamaged'],
   // The first records of the WAL, with the ID of the member, are missing.
   [/^panic: cannot use none as id/, 'WALDamaged'],
   [/Was the raft log corrupted, truncated, or lost\?/, 'WALDamaged'],
@@ -56,10 +60,17 @@ const endCausesByError: readonly (readonly [RegExp, EndCause])[] = [
 /** Whether the error is about a file outside of the data volume, such as one that `extraArgs` names. */
 const namesOtherVolume = (error: string): boolean => /\s"?\//.test(error) && !error.includes(volumePath);
 
-/** Matches the crashes of Go that follow from a wrong offset. */
-const isMemoryFault = /^(fatal error: fault|panic: runtime error: (slice bounds|index) out of range)/;
-/** The function with which bbolt walks all pages when it opens a file. All its offsets come from that file. */
-const pageCheckFrame = 'bbolt.(*DB).freepages';
+/** Crashes of Go that prove nothing without the function in which they happen. */
+const endCausesByFrame: readonly (readonly [error: RegExp, frame: RegExp, EndCause])[] = [
+  // bbolt walks all pages when it opens a file, and all its offsets come from that file.
+  [
+    /^(fatal error: fault|panic: runtime error: (slice bounds|index) out of range)/,
+    /bbolt\.\(\*DB\)\.freepages/,
+    'DatabaseDamaged',
+  ],
+  // 3.7 finds no raft snapshot in a WAL whose first records are missing.
+  [/^panic: runtime error: .*nil pointer/, /\[running\]:\n\S+\/etcdserver\.bootstrap\(/, 'WALDamaged'],
+];
 
 /** etcd logs JSON. Of the line that says why it ended, the message and the error. */
 export function lastLogMessage(log = ''): string {

@@ -1,4 +1,6 @@
 // What the status says about members whose etcd has crashed: the cause, and the field that cures it. Pure.
+import { podSecurityContextOf } from '../../../../crd/helpers/pod-security.ts';
+import { wholeQuantity } from '../../../../values/quantity.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { formatMemberNames } from '../../assess/members.ts';
@@ -17,6 +19,7 @@ const curableCrashes: readonly { cause: EndCause; what: string; advise: typeof l
   { cause: 'WALRepairFailed', what: 'cannot repair its WAL, probably for lack of space,', advise: fullVolumeAdvice },
   { cause: 'IOError', what: 'crashed with I/O errors of its volume', advise: mountAdvice },
   { cause: 'ReadOnly', what: 'crashed with a read-only volume', advise: mountAdvice },
+  { cause: 'PermissionDenied', what: 'cannot open its files as the user of its Pod', advise: ownerAdvice },
   { cause: 'WALDamaged', what: 'reported a damaged WAL', advise: damageAdvice },
   { cause: 'DatabaseDamaged', what: 'reported a damaged database', advise: damageAdvice },
 ];
@@ -46,11 +49,24 @@ const mustKeepPod = (o: Observed, m: ObservedMember): boolean => isInMemory(o, m
 
 /** The advice after an OOM kill. Without a limit, the node has run out of memory, and only the request helps. */
 function memoryAdvice(o: Observed, m: ObservedMember): string {
-  const { limits } = m.pod?.resources?.asked ?? o.cluster.spec.resources;
-  const raise = `Raise \`spec.resources.${limits?.['memory'] === undefined ? 'requests' : 'limits'}.memory\``;
-  return mustKeepPod(o, m)
-    ? `${raise}, and resize each Pod yourself (Kubernetes 1.33 or newer): ${kubectl(o, `edit pod ${m.name} --subresource=resize`)}.`
+  const { limits = {}, requests } = m.pod?.resources?.asked ?? o.cluster.spec.resources;
+  const raise = `Raise \`spec.resources.${limits['memory'] === undefined ? 'requests' : 'limits'}.memory\``;
+  if (mustKeepPod(o, m))
+    return `${raise}, and resize each Pod yourself (Kubernetes 1.33 or newer): ${kubectl(o, `edit pod ${m.name} --subresource=resize`)}.`;
+  return isDatabaseSmall(o, { ...requests, ...limits }['memory'])
+    ? `${raise}. The database is small, so look for clients that leak watches (etcd_debugging_mvcc_watcher_total), read many keys at once, or write large values.`
     : `${raise}. Then look for large or busy keys: ${usageCommand(o)}.`;
+}
+
+/** Whether the database file, as last seen, takes less than a quarter of this memory. */
+const isDatabaseSmall = ({ cluster }: Observed, memory: string | number | undefined): boolean =>
+  4 * (wholeQuantity(cluster.status?.dbSize ?? '') ?? Infinity) < (wholeQuantity(memory ?? '') ?? 0);
+
+/** With the default `OnRootMismatch` and the same group, the kubelet skips the files, which only their owner can read. */
+function ownerAdvice({ cluster }: Observed): string {
+  return podSecurityContextOf(cluster.spec).fsGroupChangePolicy === 'Always'
+    ? 'The volume does not obey `fsGroup`. Set `spec.pod.securityContext.runAsUser` to the owner of its files.'
+    : 'Set `spec.pod.securityContext.fsGroupChangePolicy` to Always, so that the kubelet opens the files to the group.';
 }
 
 function mountAdvice(o: Observed, m: ObservedMember): string {

@@ -19,6 +19,8 @@ const logged = (level: string, msg: string, error: string, depth = 1): string =>
 const panic = (cause: string, frames = stack(3)): string => `${info}\n${cause}\n\n${frames}\n`;
 const loggedPanic = (msg: string, error: string): string => panic(`${logged('panic', msg, error)}\npanic: ${msg}`);
 const pageCheck = stack(3, 'go.etcd.io/bbolt.(*DB).freepages');
+const nilPointer = 'panic: runtime error: invalid memory address or nil pointer dereference';
+const bootstrap = 'go.etcd.io/etcd/server/v3/etcdserver.bootstrap';
 const wal = '/var/lib/etcd/data/member/wal/0-0.wal';
 
 test.each([
@@ -40,7 +42,12 @@ test.each([
   [logged('fatal', 'failed to open WAL', 'fileutil: file already locked'), undefined],
   [panic('fatal error: fault'), undefined],
   [panic('fatal error: runtime: out of memory', pageCheck), undefined],
-  [panic('panic: runtime error: invalid memory address or nil pointer dereference'), undefined],
+  [panic(nilPointer), undefined],
+  [panic(nilPointer, stack(1, bootstrap)), 'WALDamaged'],
+  [panic(nilPointer, `${stack(1)}\n${frame(bootstrap)}`), undefined],
+  [logged('fatal', 'failed to read WAL, cannot be repaired', 'unexpected block type 99'), 'WALDamaged'],
+  [logged('fatal', 'failed to open WAL', `open ${wal}: permission denied`), 'PermissionDenied'],
+  [logged('fatal', 'discovery failed', 'open /logs/etcd.log: permission denied'), undefined],
 ])('the cause of exit %#', (log, cause) => {
   expect(endCauseOf(log)).toBe(cause);
   expect(endCauseOf(panicExcerptOf(log))).toBe(cause);

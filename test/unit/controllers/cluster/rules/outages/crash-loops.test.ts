@@ -160,6 +160,11 @@ describe('with a quorum, a member that runs briefly between kills', () => {
 
 const limit = 'spec.resources.limits.memory';
 
+function withDatabaseOf(dbSize: string): Observed {
+  const o = beforeEdit(crashed('waits'));
+  return { ...o, cluster: { ...o.cluster, status: { observedGeneration: 1, ...o.cluster.status, dbSize } } };
+}
+
 test.each<[string, Observed, string, string]>([
   ['all run briefly', beforeEdit(crashed('starts')), 'OOMKilled', limit],
   ['all pass their probes briefly', beforeEdit(both(crashed('ready'), leaderless)), 'OOMKilled', limit],
@@ -175,6 +180,14 @@ test.each<[string, Observed, string, string]>([
     beforeEdit(both(crashed('waits'), pod({ resources: { asked: {} } }))),
     'OOMKilled',
     'spec.resources.requests.memory',
+  ],
+  ['the database is small', withDatabaseOf('2Mi'), 'OOMKilled', 'leak watches'],
+  ['the database is large', withDatabaseOf('200Mi'), 'OOMKilled', 'large or busy keys'],
+  [
+    'the files belong to another user',
+    beforeEdit(crashed('waits', { exit: fatal('discovery failed', 'open /var/lib/etcd/data: permission denied') })),
+    'cannot open its files',
+    'fsGroupChangePolicy',
   ],
   ['the data is in memory', beforeEdit(both(crashed('waits'), inMemory())), 'OOMKilled', '--subresource=resize'],
   [
