@@ -94,6 +94,8 @@ test/unit/controllers/certificates/reconcile.test.ts:
   - a CA that is not valid yet never becomes the issuer
   - a CA counts as lost only if it is invalid by both clocks
   - a requested rotation replaces a CA whose creation is dated in the future
+test/unit/controllers/certificates/secret-template.test.ts:
+  - a secretTemplate reaches no Secret with the key of a CA, a member or the operator
 test/unit/controllers/certificates/invalid-ca.test.ts:
   - a CA that is not valid counts as lost
   - a CA that begins early still answers the request for a rotation

@@ -131,6 +131,8 @@ export const annotations = {
   copyOf: `${group}/copy-of`,
   /** On a PVC and on the client Service: the names of labels, annotations and fields that come from the spec. */
   given: `${group}/given`,
+  /** On a Secret: a hash of its `secretTemplate`, and the names that this sets. */
+  secretTemplate: `${group}/secret-template`,
   /**
    * On a Pod: the hash of its settings without the image, and the hash of the image. An image Pod has only the first
    * one.

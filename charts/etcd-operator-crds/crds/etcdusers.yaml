@@ -160,6 +160,36 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                       message: "secretName must be a name like shop-etcd: lower case letters, digits, dashes and dots"
+                secretTemplate:
+                  description: Labels and annotations of the Secret of this user, and of no other object. Changes and removals apply at once.
+                  type: object
+                  properties:
+                    labels:
+                      type: object
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      maxProperties: 64
+                      description: "More labels of the Secret. At most 64. The labels of the operator are reserved. Default: none."
+                      x-kubernetes-validations:
+                        - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'])))
+                          message: secretTemplate.labels must not contain etcdoperator.dev/ names, nor app.kubernetes.io/name or managed-by. The operator sets them itself
+                          optionalOldSelf: true
+                        - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                          message: secretTemplate.labels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                    annotations:
+                      type: object
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      maxProperties: 64
+                      description: "More annotations of the Secret, for example for a tool that copies it. At most 64. The annotations of the operator are reserved. Default: none."
+                      x-kubernetes-validations:
+                        - rule: self.all(k, !k.startsWith('etcdoperator.dev/'))
+                          message: secretTemplate.annotations must not contain names that start with etcdoperator.dev/. The operator sets them itself
+                        - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: secretTemplate.annotations must have valid Kubernetes names like note or example.com/note
+                  x-kubernetes-map-type: atomic
               required:
                 - cluster
             status:

@@ -2,6 +2,7 @@
 // is never logged.
 import { parsePeerTrust } from '../../crd/helpers/peer-trust.ts';
 import { parseRotationNotice } from '../../crd/helpers/rotation-notice.ts';
+import { templateNoteOn } from '../../crd/helpers/secret-template.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import type { ConfigMap, KubeObject, ObjectMeta, Pod, Secret } from '../../kube/objects.ts';
@@ -152,6 +153,7 @@ export function observeLeaf({ metadata, data }: Secret): ObservedLeaf {
     files: hash([secretFieldText(data, 'tls.crt'), secretFieldText(data, 'tls.key')]),
     bundle: secretFieldText(data, 'ca.crt'),
     writtenAt,
+    templateNote: templateNoteOn(metadata),
     revocationList: data?.['ca.crl'],
   });
 }

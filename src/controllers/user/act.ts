@@ -1,5 +1,6 @@
 // The writes of the EtcdUser controller: one Secret for each step. Only here does it hold keys and passwords.
 import { clusterOfUser } from '../../crd/helpers/access.ts';
+import { withRemovals, withTemplate } from '../../crd/helpers/secret-template.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { annotations } from '../../crd/labels.ts';
@@ -55,7 +56,7 @@ function writeSecret(
   data: Record<string, string>,
 ): Promise<unknown> {
   const at = { namespace: user.metadata?.namespace ?? '', name: userSecretNameOf(user) };
-  const metadata = secretMetadata(user, step);
+  const metadata = withTemplate(secretMetadata(user, step), user.spec.secretTemplate);
   if (step.found === undefined)
     return kube.create(secretKind, {
       apiVersion: 'v1',
@@ -64,9 +65,9 @@ function writeSecret(
       metadata: { ...at, ...metadata },
       data,
     });
-  const { uid, resourceVersion } = step.found;
+  const { uid, resourceVersion, templateNote } = step.found;
   return kube.patch(secretKind, at, {
-    metadata: { ...metadata, uid, resourceVersion },
+    metadata: withRemovals({ ...metadata, uid, resourceVersion }, templateNote),
     data: { password: null, ...data },
   });
 }

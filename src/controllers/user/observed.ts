@@ -54,8 +54,10 @@ export interface ObservedUserSecret {
   readonly resourceVersion: string;
   /** `Nobody`: the operator has written it for an EtcdUser with this name and cluster, and it has no owner. */
   readonly belongsTo: 'ThisUser' | 'Nobody' | 'EarlierUser' | 'Others';
-  /** The labels and the owner are as the operator wrote them. */
+  /** The labels and the owner are as the operator wrote them, and the `secretTemplate` is the current one. */
   readonly isMarked: boolean;
+  /** Says which `secretTemplate` it has. */
+  readonly templateNote?: string;
   readonly owners: NonNullable<ObjectMeta['ownerReferences']>;
   /** The values that are no secret. */
   readonly values: Readonly<Record<string, string>>;

@@ -97,7 +97,7 @@ const integritySchema = object(
 
 /** The schema of the labels and annotations that the operator puts on all objects of a cluster, except PVCs. */
 const inheritedMetadataSchema = object(
-  'Labels and annotations of all objects that the operator creates for this cluster, except PVCs. storage.claimLabels and storage.claimAnnotations are for PVCs. A change restarts no member, and reaches an existing Secret only with its next content.',
+  'Labels and annotations of all objects that the operator creates for this cluster, except PVCs. storage.claimLabels and storage.claimAnnotations are for PVCs. A change restarts no member, and reaches an existing Secret only with its next content. That includes the Secrets with the keys of the CAs, so use tls.client.secretTemplate for tools that copy Secrets.',
   {
     labels: Type.Optional(
       labelsSchema('More labels of all objects. pod.labels and service.labels override them.', {

@@ -4,6 +4,7 @@ import { Type, type Static } from '@sinclair/typebox';
 import type { KubeObject } from '../../kube/objects.ts';
 import { permissionSchema } from './auth.ts';
 import { messages } from './messages.ts';
+import { secretTemplateSchema } from './metadata.ts';
 import { maxClusterNameLength, patterns } from './patterns.ts';
 import { choice, integer, list, object, text, time, openEnum } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
@@ -51,6 +52,7 @@ const userSpecSchema = object('Which cluster, which keys, and how the applicatio
       { rules: [{ rule: `self.matches('${patterns.secretName}')`, message: messages.userSecret }] },
     ),
   ),
+  secretTemplate: Type.Optional(secretTemplateSchema('the Secret of this user')),
 });
 
 /** The schema of what the operator has last seen in an EtcdUser's Secret. */

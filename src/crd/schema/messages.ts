@@ -57,6 +57,10 @@ export const messages = {
   inheritedLabelForm: labelForm('inheritedMetadata.labels'),
   inheritedAnnotations: annotationsReserved('inheritedMetadata.annotations'),
   inheritedAnnotationForm: annotationForm('inheritedMetadata.annotations'),
+  secretLabels: labelsReserved('secretTemplate.labels'),
+  secretLabelForm: labelForm('secretTemplate.labels'),
+  secretAnnotations: annotationsReserved('secretTemplate.annotations'),
+  secretAnnotationForm: annotationForm('secretTemplate.annotations'),
   podVariable:
     'a name in pod.env must be that of a variable, and not ETCD_*, ETCDCTL_*, GOMAXPROCS, GOMEMLIMIT or another one of the operator. Use a field such as etcd.backendQuota, or else etcd.extraArgs',
   podValue: 'a variable in pod.env has either value or valueFrom. Remove one of them',

@@ -1,8 +1,9 @@
 // The schema of labels and annotations that users add to our objects. Names that control the operator or Kubernetes are
 // refused.
-import type { TUnsafe } from '@sinclair/typebox';
+import { Type, type Static, type TUnsafe } from '@sinclair/typebox';
+import { messages } from './messages.ts';
 import { patterns, reservedLabels, reservedPrefix } from './patterns.ts';
-import { strings, unlessStored } from './schema.ts';
+import { object, strings, unlessStored } from './schema.ts';
 
 /** The validation messages for a label or annotation name that is reserved, and for one that is malformed. */
 interface RuleMessages {
@@ -42,3 +43,22 @@ export function annotationsSchema(
     ],
   });
 }
+
+/** The schema of the metadata for one Secret. `secret`: which one. */
+export const secretTemplateSchema = (secret: string) =>
+  object(`Labels and annotations of ${secret}, and of no other object. Changes and removals apply at once.`, {
+    labels: Type.Optional(
+      labelsSchema('More labels of the Secret.', {
+        reserved: messages.secretLabels,
+        form: messages.secretLabelForm,
+      }),
+    ),
+    annotations: Type.Optional(
+      annotationsSchema('More annotations of the Secret, for example for a tool that copies it.', {
+        reserved: messages.secretAnnotations,
+        form: messages.secretAnnotationForm,
+      }),
+    ),
+  });
+
+export type SecretTemplate = Static<ReturnType<typeof secretTemplateSchema>>;

@@ -2,6 +2,7 @@
 import { Type } from '@sinclair/typebox';
 import { durationSchema, isDurationCEL, durationSecondsCEL } from './duration.ts';
 import { messages } from './messages.ts';
+import { secretTemplateSchema } from './metadata.ts';
 import { requiredCipherSuite, patterns } from './patterns.ts';
 import { choice, flag, list, object, text, time, unlessStored } from './schema.ts';
 
@@ -74,6 +75,7 @@ const clientTLSSchema = object(
         'ca.crl',
       ),
     ),
+    secretTemplate: Type.Optional(secretTemplateSchema('the Secret NAME-client-tls')),
     extraNames: Type.Optional(
       list(
         'More DNS names and IP addresses for the certificate of the members, for example of a load balancer. Default: none.',

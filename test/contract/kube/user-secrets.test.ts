@@ -70,6 +70,10 @@ async function createCluster(): Promise<void> {
   expect((await api.patch(`${ours}/namespaces/prod/etcdclusters/shop/status`, { status: servingStatus })).message).toBe(
     '',
   );
+  await reconcileCertificates();
+}
+
+async function reconcileCertificates(): Promise<void> {
   const certificates = new CertificateControllerHarness({ kube, now: Date.now() });
   do await certificates.pass();
   while (certificates.nextMs === 0);
@@ -135,6 +139,34 @@ test('a user follows the notes and the spec of its cluster at once', async () =>
   await says('NotDelegated');
   await delegate(delegatingAuth.delegations);
   await says('LoginWorks');
+});
+
+test('a secretTemplate reaches only its own Secret, and so does its removal', async () => {
+  const marked = async () =>
+    (await kube.list(secretKind, {})).items.flatMap(({ metadata: { name, labels = {}, annotations = {} } = {} }) =>
+      'copy' in labels || 'example.com/copy' in annotations ? [`${name} ${annotations['example.com/copy']}`] : [],
+    );
+  const setBoth = async (secretTemplate: object | null) => {
+    await kube.patch(etcdClusters, at, { spec: { tls: { client: { secretTemplate } } } });
+    await reconcileCertificates();
+    await kube.patch(etcdUsers, tenant, { spec: { secretTemplate } });
+    await putGrants(kube, [grantFor(await kube.get(etcdUsers, tenant))]);
+  };
+  const shows = (expected: readonly string[]) =>
+    until(
+      'the template',
+      async () => {
+        const seen = (await marked()).sort().join();
+        return seen === expected.join() ? { is: true } : { seen };
+      },
+      20,
+    );
+  await setBoth({ labels: { copy: 'yes' }, annotations: { 'example.com/copy': 'a,b' } });
+  await shows(['app-etcd a,b', 'shop-client-tls a,b']);
+  await setBoth(null);
+  await shows([]);
+  const reserved = { spec: { secretTemplate: { labels: { 'etcdoperator.dev/user': 'other' } } } };
+  await expect(kube.patch(etcdUsers, tenant, reserved)).rejects.toThrow('secretTemplate.labels must not contain');
 });
 
 test('an edited Secret without its owner comes back within a minute', async () => {

@@ -1,0 +1,54 @@
+// The labels and annotations that a `secretTemplate` sets on one Secret. Pure.
+// An annotation of the Secret has their names, for their removal, and a hash of the template. The hash decides about an
+// update, and not the values: admission can override one at each write.
+import type { Patch } from '../../kube/kube.ts';
+import type { ObjectMeta } from '../../kube/objects.ts';
+import { hash } from '../../values/hash.ts';
+import { annotations } from '../labels.ts';
+import type { SecretTemplate } from '../schema/metadata.ts';
+import { isReservedAnnotation, isReservedLabel } from '../schema/patterns.ts';
+
+const isReserved = { labels: isReservedLabel, annotations: isReservedAnnotation };
+const parts = ['labels', 'annotations'] as const;
+
+/** The annotation for this template. Undefined if it sets nothing. */
+export function templateNoteOf(template: SecretTemplate = {}): string | undefined {
+  const names = parts.flatMap((part) => Object.keys(template[part] ?? {}).map((name) => `${part}:${name}`));
+  return names.length === 0 ? undefined : [hash(template), ...names.sort()].join();
+}
+
+/** The annotation of a live Secret. */
+export const templateNoteOn = (metadata: ObjectMeta | undefined): string | undefined =>
+  metadata?.annotations?.[annotations.secretTemplate];
+
+/** Adds the template to the metadata of a Secret. Validation keeps it from the operator's own names. */
+export function withTemplate(metadata: ObjectMeta, template: SecretTemplate = {}): ObjectMeta {
+  const note = templateNoteOf(template);
+  return {
+    ...metadata,
+    labels: { ...metadata.labels, ...template.labels },
+    annotations: {
+      ...metadata.annotations,
+      ...template.annotations,
+      ...(note && { [annotations.secretTemplate]: note }),
+    },
+  };
+}
+
+/** The metadata of a patch, which also removes what an earlier template has set. `note`: that of the live Secret. */
+export function withRemovals(metadata: ObjectMeta, note: string | undefined): NonNullable<Patch['metadata']> {
+  if (note === undefined) return metadata;
+  const removalsOf = (part: (typeof parts)[number]) =>
+    Object.fromEntries(
+      note
+        .split(',')
+        .flatMap((entry) => (entry.startsWith(`${part}:`) ? [entry.slice(part.length + 1)] : []))
+        .filter((name) => !isReserved[part](name))
+        .map((name) => [name, null]),
+    );
+  return {
+    ...metadata,
+    labels: { ...removalsOf('labels'), ...metadata.labels },
+    annotations: { ...removalsOf('annotations'), [annotations.secretTemplate]: null, ...metadata.annotations },
+  };
+}
