@@ -1236,3 +1236,7 @@ test/unit/controllers/snapshot/failing-deletions.test.ts:
   - a PVC with the same name and another UID is not gone
   - Pods that wait for one PVC hold up no deletion in another store
   - failing deletions retry one at a time, and in turn
+test/unit/controllers/cluster/loop/shrink.test.ts:
+  - only a recorded lowering of the size shrinks volumes
+  - old members keep their quota and Pod while volumes shrink
+  - no member gets a smaller volume unless its quota is twice the database file

@@ -8,6 +8,9 @@ const MiB = 1024 * 1024;
 /** The size at which etcd begins the next WAL file, which it has allocated in advance. */
 export const walFileBytes = 64_000_000;
 
+/** What every WAL takes at times: the current file, the one allocated in advance, and one that awaits its deletion. */
+export const fixedWALBytes = 3 * walFileBytes;
+
 /** How often etcd deletes the WAL files that it no longer needs. */
 export const walPurgeIntervalMs = 30_000;
 

@@ -1,11 +1,10 @@
 // What an edit of an EtcdCluster would do, before the edit is applied. Pure.
 import { clusterName } from '../controllers/cluster/assess/identity.ts';
 import { isHealthy } from '../controllers/cluster/assess/members.ts';
-import { grownSizeOf } from '../controllers/cluster/observed/grown-size.ts';
+import { withEffectiveSize } from '../controllers/cluster/observed/grown-size.ts';
 import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
-import { withGrownSize } from '../crd/helpers/grown-size.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { isRecord, deepEqual } from '../values/deep-equal.ts';
@@ -40,7 +39,7 @@ export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): st
 export const withEdit = (o: Observed, { metadata, spec }: EtcdCluster): Observed => ({
   ...o,
   members: o.members.map((m) => withConnections(o, m)),
-  cluster: { ...o.cluster, metadata, spec: withGrownSize(withDefaults(spec), grownSizeOf(o)) },
+  ...withEffectiveSize({ ...o, specSize: undefined, cluster: { ...o.cluster, metadata, spec: withDefaults(spec) } }),
 });
 
 /**

@@ -115,6 +115,7 @@ import { versions } from './versions.ts';
 import { troubledVersions } from './versions-troubled.ts';
 import { volumesGrow, volumesMove } from './volumes-grow.ts';
 import { volumesLost } from './volumes-lost.ts';
+import { volumesShrink } from './volumes-shrink.ts';
 import { wipedDisk } from './wiped-disk.ts';
 import { wrongData } from './wrong-data.ts';
 import { zones } from './zones.ts';
@@ -194,6 +195,7 @@ export const scenarios: readonly Scenario[] = [
   platform,
   volumesGrow,
   volumesMove,
+  volumesShrink,
   databaseTooSmall,
   databaseFull,
   zones,

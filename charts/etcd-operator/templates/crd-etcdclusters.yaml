@@ -81,8 +81,8 @@ spec:
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 50 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: the name must start with a letter and have at most 50 lower case letters, digits and dashes. The name is part of DNS names
-            - rule: "!has(oldSelf.status) || (!has(oldSelf.status.clusterID) && (!has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime))) || !isQuantity(string(self.spec.storage.size)) || !isQuantity(string(oldSelf.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 || (has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) && quantity(string(self.spec.storage.size)).compareTo(quantity(oldSelf.status.volumeSize)) >= 0)"
-              message: storage.size cannot be lower than the volumes of the members, because volumes never shrink. status.volumeSize has the lowest size that is allowed
+            - rule: "!has(oldSelf.status) || (!has(oldSelf.status.clusterID) && (!has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime))) || !isQuantity(string(self.spec.storage.size)) || !isQuantity(string(oldSelf.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 || (has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) && quantity(string(self.spec.storage.size)).compareTo(quantity(oldSelf.status.volumeSize)) >= 0) || (self.spec.storage.updatePolicy == 'Replace' && self.spec.storage.medium == 'Disk' && has(oldSelf.status.volumeSize) && has(oldSelf.status.recordedStorage))"
+              message: storage.size cannot be lower than the volumes of the members (status.volumeSize), unless storage.updatePolicy is Replace, the data is on volumes, and the operator has written status.recordedStorage
               fieldPath: .spec.storage.size
             - rule: "!has(oldSelf.status) || (!has(oldSelf.status.clusterID) && (!has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime))) || self.spec.storage.updatePolicy == 'Replace' || (has(self.spec.storage.storageClassName) == has(oldSelf.spec.storage.storageClassName) && (!has(self.spec.storage.storageClassName) || self.spec.storage.storageClassName == oldSelf.spec.storage.storageClassName))"
               message: "storage.storageClassName can be changed only with storage.updatePolicy Replace: new members then replace all members. Set updatePolicy to Replace, or keep the class"
@@ -259,7 +259,7 @@ spec:
                   properties:
                     size:
                       x-kubernetes-int-or-string: true
-                      description: "Size of the volume of each member. You can raise the size later. You can reduce it only to status.volumeSize, because volumes never shrink. Volumes grow one at a time while the members run, if their StorageClass allows it. With medium Memory, the size counts against the memory limit of the member. Default: 8Gi."
+                      description: "Size of the volume of each member. You can raise the size later. Volumes grow one at a time while the members run, if their StorageClass allows it. A size below status.volumeSize needs updatePolicy Replace and medium Disk: members on smaller volumes then replace the old ones, if the data fits. With medium Memory, the size counts against the memory limit of the member. Default: 8Gi."
                       default: 8Gi
                       maxLength: 32
                       x-kubernetes-validations:
@@ -268,7 +268,7 @@ spec:
                           optionalOldSelf: true
                     maxSize:
                       x-kubernetes-int-or-string: true
-                      description: "Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota, when the WAL is about to fill a volume, and when a volume is full. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth."
+                      description: "Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota, when the WAL is about to fill a volume, and when a volume is full. A new quota restarts the members. If you lower or remove only this, nothing shrinks. Default: no automatic growth."
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0
@@ -289,7 +289,7 @@ spec:
                       enum:
                         - InPlace
                         - Replace
-                      description: "What happens if a volume cannot become what the spec asks for. InPlace: volumes grow if their class allows it. Otherwise they stay, and the status reports it. Replace: new members on new volumes replace the members, one after another. Replace also allows another storageClassName or medium, and moves members off nodes that pod.nodeSelector or the required nodeAffinity excludes. Default: InPlace."
+                      description: "What happens if a volume cannot become what the spec asks for. InPlace: volumes grow if their class allows it. Otherwise they stay, and the status reports it. Replace: new members on new volumes replace the members, one after another. Replace also allows a lower size, another storageClassName or medium, and moves members off nodes that pod.nodeSelector or the required nodeAffinity excludes. Default: InPlace."
                       default: InPlace
                     retention:
                       description: Whether the operator deletes the PVC of a member, and its data, when the member leaves.
@@ -2720,7 +2720,29 @@ spec:
                 volumeSize:
                   type: string
                   maxLength: 32
-                  description: Size that the smallest volume of a voter was requested with. spec.storage.size cannot be lower.
+                  description: Size that the smallest volume of a voter was requested with. A lower spec.storage.size shrinks the volumes.
+                recordedStorage:
+                  description: The size and the quota that the operator has last seen in the spec. While volumes shrink, those that the old members keep.
+                  type: object
+                  properties:
+                    specSize:
+                      type: string
+                      maxLength: 32
+                      description: spec.storage.size.
+                    size:
+                      type: string
+                      maxLength: 32
+                      description: The same, or the larger size to which the volumes have grown.
+                    backendQuota:
+                      type: string
+                      maxLength: 32
+                      description: spec.etcd.backendQuota.
+                    lowered:
+                      type: boolean
+                      description: spec.storage.size was lowered, and the volumes have not followed yet.
+                  required:
+                    - specSize
+                    - size
                 alarms:
                   type: array
                   maxItems: 32

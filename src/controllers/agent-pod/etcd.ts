@@ -18,7 +18,7 @@ export const scratchDataMount: V1VolumeMount = { name: 'data', mountPath: '/var/
  * deleted with the Pod.
  */
 export function scratchDataVolume(cluster: EtcdCluster): Raw<V1Volume> {
-  const { storage } = withGrownSize(cluster.spec, cluster.status?.grownSize);
+  const { storage } = withGrownSize(cluster.spec, cluster.status?.recordedStorage?.size ?? cluster.status?.grownSize);
   if (storage.medium === 'Memory') return { name: scratchDataMount.name, emptyDir: {} };
   const spec = withoutUndefined<V1PersistentVolumeClaimSpec>({
     accessModes: ['ReadWriteOnce'],

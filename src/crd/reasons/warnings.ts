@@ -154,6 +154,10 @@ export const warningReasons = {
     'The write-ahead log (WAL) takes more than half of the space that the database leaves on a volume. All members can crash together.',
     'Lower `etcd.snapshotCount` with the command in `action`. If the warning stays, raise `storage.size`.',
   ),
+  VolumeBelowMinimum: warning(
+    'A volume cannot hold the database and the three files of 64 MB that every WAL needs. etcd can work for weeks, and then crash on all members.',
+    'Set the `storage.size` that the status names.',
+  ),
   QuotaExceedsVolume: warning(
     'The volumes cannot hold a database of `etcd.backendQuota`, and the copy that a defragmentation writes.',
     'Set the `storage.size` that the status names, or lower `etcd.backendQuota`.',

@@ -17,6 +17,7 @@ import {
 } from './quorum-loss.ts';
 import { flag, integer, list, object, size, text, time, openEnum, type CELRule } from './schema.ts';
 import { certificateTimeFields } from './tls.ts';
+import { storageStatusFields } from './storage.ts';
 import { canReseedStandbyCEL, standbyPhaseForwardRule, standbyStatusSchema } from './standby.ts';
 import { switchStatusSchema } from './switch.ts';
 
@@ -234,17 +235,7 @@ export const clusterStatusSchema = object(
     selector: Type.Optional(text('Label selector of the Pods, for the scale subresource.', { maxLength: 512 })),
     dbSize: Type.Optional(size('Size of the largest database of a member.')),
     quota: Type.Optional(size('Size at which etcd stops accepting writes.')),
-    neededStorageSize: Type.Optional(
-      size('The storage.size with which the data has room again. Absent while it has room.'),
-    ),
-    grownSize: Type.Optional(
-      size(
-        'The size to which storage.maxSize has let the volumes grow. It counts instead of a smaller spec.storage.size.',
-      ),
-    ),
-    volumeSize: Type.Optional(
-      size('Size that the smallest volume of a voter was requested with. spec.storage.size cannot be lower.'),
-    ),
+    ...storageStatusFields,
     alarms: Type.Optional(
       list('The alarms that etcd has raised.', text('Such as NOSPACE, with the member that etcd names.'), 32),
     ),

@@ -3,7 +3,7 @@ import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { instanceLabels, reservedClaimAnnotationPrefixes } from './patterns.ts';
-import { choice, object, quantity, text, unlessStored, type CELRule } from './schema.ts';
+import { choice, flag, object, quantity, size, text, unlessStored, type CELRule } from './schema.ts';
 
 /** What can happen to a member's PVC when the member leaves: Retain or Delete. */
 const claimRetentionPolicies = ['Retain', 'Delete'] as const;
@@ -44,10 +44,16 @@ const sizeAtLeastCEL = (size: string): string => `quantity(${sizeNow}).compareTo
  */
 const fitsVolumesCEL = `(has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) && ${sizeAtLeastCEL('oldSelf.status.volumeSize')})`;
 
+/**
+ * CEL: new members on smaller volumes can replace the old ones. An operator that has not recorded the earlier size would
+ * only lower the quota.
+ */
+const canShrinkCEL = `(${newStorageCEL}.updatePolicy == 'Replace' && ${newStorageCEL}.medium == 'Disk' && has(oldSelf.status.volumeSize) && has(oldSelf.status.recordedStorage))`;
+
 /** Rules for changes of size, class and medium. They are on the whole object, because they need the status. */
 export const storageTransitionRules: readonly CELRule[] = [
   {
-    rule: `${notStartedCEL} || !isQuantity(${sizeNow}) || !isQuantity(${sizeBefore}) || ${sizeAtLeastCEL(sizeBefore)} || ${fitsVolumesCEL}`,
+    rule: `${notStartedCEL} || !isQuantity(${sizeNow}) || !isQuantity(${sizeBefore}) || ${sizeAtLeastCEL(sizeBefore)} || ${fitsVolumesCEL} || ${canShrinkCEL}`,
     message: messages.storageShrunk,
     fieldPath: '.spec.storage.size',
   },
@@ -104,12 +110,12 @@ export const storageSchema = object(
   'Where members keep their data. Each member has its own volume.',
   {
     size: quantity(
-      'Size of the volume of each member. You can raise the size later. You can reduce it only to status.volumeSize, because volumes never shrink. Volumes grow one at a time while the members run, if their StorageClass allows it. With medium Memory, the size counts against the memory limit of the member. Default: 8Gi.',
+      'Size of the volume of each member. You can raise the size later. Volumes grow one at a time while the members run, if their StorageClass allows it. A size below status.volumeSize needs updatePolicy Replace and medium Disk: members on smaller volumes then replace the old ones, if the data fits. With medium Memory, the size counts against the memory limit of the member. Default: 8Gi.',
       { default: '8Gi', maxLength: 32, rules: sizeRules },
     ),
     maxSize: Type.Optional(
       quantity(
-        'Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota, when the WAL is about to fill a volume, and when a volume is full. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth.',
+        'Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota, when the WAL is about to fill a volume, and when a volume is full. A new quota restarts the members. If you lower or remove only this, nothing shrinks. Default: no automatic growth.',
         { maxLength: 32, rules: [{ rule: atLeastOneMiCEL, message: messages.maxSize }] },
       ),
     ),
@@ -124,7 +130,7 @@ export const storageSchema = object(
       { default: 'Disk' },
     ),
     updatePolicy: choice(
-      'What happens if a volume cannot become what the spec asks for. InPlace: volumes grow if their class allows it. Otherwise they stay, and the status reports it. Replace: new members on new volumes replace the members, one after another. Replace also allows another storageClassName or medium, and moves members off nodes that pod.nodeSelector or the required nodeAffinity excludes. Default: InPlace.',
+      'What happens if a volume cannot become what the spec asks for. InPlace: volumes grow if their class allows it. Otherwise they stay, and the status reports it. Replace: new members on new volumes replace the members, one after another. Replace also allows a lower size, another storageClassName or medium, and moves members off nodes that pod.nodeSelector or the required nodeAffinity excludes. Default: InPlace.',
       ['InPlace', 'Replace'],
       { default: 'InPlace' },
     ),
@@ -154,3 +160,30 @@ export const storageSchema = object(
     rules: storageRules,
   },
 );
+
+/** The schema of `status.recordedStorage`. */
+const recordedStorageSchema = object(
+  'The size and the quota that the operator has last seen in the spec. While volumes shrink, those that the old members keep.',
+  {
+    specSize: text('The value of spec.storage.size.', { maxLength: 32 }),
+    size: text('The same, or the larger size to which the volumes have grown.', { maxLength: 32 }),
+    backendQuota: Type.Optional(text('The value of spec.etcd.backendQuota.', { maxLength: 32 })),
+    lowered: Type.Optional(flag('True if spec.storage.size was lowered, and the volumes have not followed yet.')),
+  },
+);
+
+/** The fields of an EtcdCluster's status about the size of its volumes. */
+export const storageStatusFields = {
+  neededStorageSize: Type.Optional(
+    size('The storage.size with which the data has room again. Absent while it has room.'),
+  ),
+  grownSize: Type.Optional(
+    size(
+      'The size to which storage.maxSize has let the volumes grow. It counts instead of a smaller spec.storage.size.',
+    ),
+  ),
+  volumeSize: Type.Optional(
+    size('Size that the smallest volume of a voter was requested with. A lower spec.storage.size shrinks the volumes.'),
+  ),
+  recordedStorage: Type.Optional(recordedStorageSchema),
+};

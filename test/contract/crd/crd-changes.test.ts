@@ -107,9 +107,17 @@ describe('changes', () => {
     expect((await env.patchSpec({ storage: { medium: 'Disk' } })).message).toBe('');
   });
 
-  test('less storage is refused also where they are replaced', async () => {
-    await createStarted({ ...born, storage: { ...born.storage, updatePolicy: 'Replace' } });
-    expect(validationMessages(await env.patchSpec({ storage: { size: '4Gi' } }))).toEqual([messages.storageShrunk]);
+  test('less storage needs Replace, volumes, and an operator that has recorded the size', async () => {
+    const lower = async (storage: object) =>
+      validationMessages(await env.patchSpec({ storage: { size: '4Gi', updatePolicy: 'Replace', ...storage } }));
+    await createStarted({ storage: { size: '8Gi' } });
+    await env.patchStatus({ volumeSize: '8Gi' });
+    expect(await lower({})).toEqual([messages.storageShrunk]);
+    await env.patchStatus({ recordedStorage: { specSize: '8Gi', size: '8Gi' } });
+    expect(await lower({ updatePolicy: 'InPlace' })).toEqual([messages.storageShrunk]);
+    expect(await lower({ medium: 'Memory' })).toEqual([messages.storageShrunk]);
+    expect(await lower({})).toEqual([]);
+    expect((await env.patchSpec({ storage: { size: '8Gi', updatePolicy: 'InPlace' } })).message).toBe('');
   });
 
   test('a size that the volumes never got can be set back, and not further', async () => {

@@ -18,6 +18,7 @@ import { windowClosedNow } from './wanted.ts';
 type OutdatedInputs = Pick<
   Observed,
   | 'cluster'
+  | 'specSize'
   | 'members'
   | 'membership'
   | 'certificates'

@@ -1,7 +1,6 @@
 // One observation of a cluster: all reads of a reconcile. An error of etcd is part of the observation. An error of
 // Kubernetes ends the reconcile.
 import { randomBytes } from 'node:crypto';
-import { withGrownSize } from '../../../crd/helpers/grown-size.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { parseHistoryNote, historyNoteName } from '../../../crd/helpers/history-note.ts';
 import type { MemberTarget } from '../../../etcd/endpoint.ts';
@@ -66,7 +65,7 @@ import {
   servicesToFind,
 } from './what-to-read.ts';
 import { claimFacts } from '../observed/claim.ts';
-import { grownSizeOf } from '../observed/grown-size.ts';
+import { withEffectiveSize } from '../observed/grown-size.ts';
 import { withoutDeferredEdit } from '../observed/last-good-spec.ts';
 import { latchOf } from '../observed/latch.ts';
 import { isActRefused } from '../observed/refusals.ts';
@@ -99,7 +98,8 @@ export async function observeCluster(
   const found =
     context.reads ?? (await observeLabelled(sources.kube, at, consistent !== true, sources.operations, reused));
   if (found === undefined || 'denied' in found) return found;
-  const labelled = { ...found, cluster: withKnownSpec(withEffectiveSpec(found), context.last) };
+  const { cluster, specSize } = withEffectiveSpec(found);
+  const labelled = { ...found, specSize, cluster: withKnownSpec(cluster, context.last) };
   try {
     outdated.throwIfAborted();
     const observation = await Promise.race([observeAll(sources, labelled, context), rejectOnAbort(outdated)]);
@@ -144,12 +144,13 @@ export async function observeCluster(
  * The EtcdCluster with the spec that all rules see: it has the size that the volumes have grown to, and lacks an edit
  * that a restore defers.
  */
-export function withEffectiveSpec({ cluster, claims }: LabelledObjects): EtcdCluster {
+export function withEffectiveSpec(found: LabelledObjects): Pick<Observed, 'cluster' | 'specSize'> {
+  const { cluster, specSize, claims } = found;
   const isOwn = hasClusterUID(clusterNameOf(cluster, ''));
   const retained = claims.filter((claim) => !isOwn(claim)).map((claim) => retainedClaim(claim));
   const members = claims.filter(isOwn).map((claim) => ({ latch: latchOf(claim), claim: claimFacts(claim, undefined) }));
-  const spec = withGrownSize(cluster.spec, grownSizeOf({ cluster, members, retained }));
-  return withoutDeferredEdit({ ...cluster, spec });
+  const sized = withEffectiveSize({ cluster, specSize, members, retained });
+  return { ...sized, cluster: withoutDeferredEdit(sized.cluster) };
 }
 
 /**
@@ -292,7 +293,7 @@ function buildObserved(
       prepared: prepared.length === 0 ? undefined : prepared,
     }),
     ...withoutUndefined({ protection: reads.protection, schedules: reads.schedules, budget: reads.budget }),
-    ...withoutUndefined({ earlier, refusals }),
+    ...withoutUndefined({ earlier, refusals, specSize: reads.specSize }),
   };
 }
 

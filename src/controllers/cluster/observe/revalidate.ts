@@ -22,5 +22,5 @@ export async function revalidateReads(
   ]);
   if (found === undefined || 'denied' in found) return false;
   const { feederPods } = found;
-  return deepEqual(reads, { ...reads, ...found, feederPods, volumes, cluster: withEffectiveSpec(found) });
+  return deepEqual(reads, { ...reads, ...found, feederPods, volumes, ...withEffectiveSpec(found) });
 }

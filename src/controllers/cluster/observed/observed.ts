@@ -37,6 +37,8 @@ export interface Observed extends ClockReading {
   readonly settings: OperatorSettings;
   /** With all defaults. */
   readonly cluster: EtcdCluster;
+  /** `storage.size` as the user has set it. Only if `cluster` has the larger size to which the volumes have grown. */
+  readonly specSize?: string | undefined;
   /** Sorted by name. */
   readonly members: readonly ObservedMember[];
   readonly membership: ObservedMembership;

@@ -23,6 +23,7 @@ import { reachableAnswerOf, leaderOf, presumedVoters, voterCount } from '../asse
 import { readyVoters } from '../assess/membership/unready.ts';
 import { areZonesKnown, domainFailuresTolerated } from '../assess/membership/placement.ts';
 import { serializeLastGoodSpec, nextTrial } from '../assess/rollout/trial.ts';
+import { nextRecordedStorage } from '../assess/storage/shrink.ts';
 import { neededSpace, throttledSize } from '../assess/storage/space.ts';
 import { tlsInEffect, targetTLS } from '../assess/tls/tls.ts';
 import { upgradePath } from '../assess/versions/upgrade-path.ts';
@@ -226,6 +227,7 @@ function storageSizeFields(o: Observed) {
     neededStorageSize: neededSpace(o)?.storageSize,
     grownSize: grownSizeOf(o),
     volumeSize: smallestVolumeSize(o),
+    recordedStorage: nextRecordedStorage(o),
   };
 }
 

@@ -34,7 +34,7 @@ import {
   leftoverWarning,
 } from '../rules/recovery/disaster-recovery.report.ts';
 import type { Warning } from '../rules/shared/warning.ts';
-import { growthWarning, quotaWarning, walWarning } from '../rules/storage/growth.report.ts';
+import { growthWarning, quotaWarning, smallVolumeWarning, walWarning } from '../rules/storage/growth.report.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
@@ -44,6 +44,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   clockSkewWarning,
   proxyWarning,
   walWarning,
+  smallVolumeWarning,
   degradedMemberWarnings,
   slowClusterWarning,
   uncheckedMemberWarning,

@@ -10,6 +10,7 @@ import { mediumOfNewMembers } from '../assess/medium.ts';
 import { memberNamed } from '../assess/members.ts';
 import { needsNewPod } from '../assess/outdated.ts';
 import { withSpecOf } from '../assess/rollout/trial.ts';
+import { withStorageOf } from '../assess/storage/shrink.ts';
 import { nextSize, specForMember } from '../assess/storage/volumes.ts';
 import { nextTLS, podTLS, targetTLS, tlsOfNewMember } from '../assess/tls/tls.ts';
 import { desiredClaim } from '../desired/claim.ts';
@@ -155,8 +156,9 @@ const newServiceSteps = (o: Observed, member: string): Step[] =>
   applyMemberService(o, memberNamed(o, member) ?? { name: member });
 
 function newClaim(o: Observed, { member, version }: NewMemberClaim, tls: MemberTLS): Claim {
-  const inherited = { grownSize: grownSizeOf(o), originalUID: originalUIDOf(o) };
-  return desiredClaim({ cluster: clusterName(o), spec: o.cluster.spec, member, version, tls, ...inherited });
+  const sized = withStorageOf(o);
+  const inherited = { grownSize: grownSizeOf(sized), originalUID: originalUIDOf(o) };
+  return desiredClaim({ cluster: clusterName(o), spec: sized.cluster.spec, member, version, tls, ...inherited });
 }
 
 /**

@@ -16,13 +16,15 @@ import type { Observed } from '../../observed/observed.ts';
 import { type Timer, hasTimerLasted, timer } from '../../observed/timers.ts';
 import { mustAskForCertificate, type OperatorLoginInputs } from '../auth/login.ts';
 import { mediumOf, mediumOfNewMembers, mediumMismatchReason, type Medium } from '../medium.ts';
+import { isOversized, isShrinkBlocked, withStorageOf, type ShrinkInputs } from './shrink.ts';
 
 /**
  * The spec as it applies to this member, or to a new member. A new size applies once the volume of the member has that
  * size. A new medium never applies to a member that exists.
  */
-export function specForMember(o: OperatorLoginInputs, m: ObservedMember | undefined): EtcdClusterSpec {
-  const whole = mustAskForCertificate(o, m) ? withClientCertsRequired(o.cluster.spec) : o.cluster.spec;
+export function specForMember(o: OperatorLoginInputs & ShrinkInputs, m: ObservedMember | undefined): EtcdClusterSpec {
+  const sized = withStorageOf(o, m).cluster.spec;
+  const whole = mustAskForCertificate(o, m) ? withClientCertsRequired(sized) : sized;
   const spec = withMedium(whole, hasPodOrClaim(m) ? mediumOf(o, m) : mediumOfNewMembers(o));
   const size = m?.claim === undefined ? undefined : nextSize(m.claim);
   return size === undefined || size >= specStorageBytes(spec) ? spec : withVolumeSize(spec, size);
@@ -118,6 +120,8 @@ export function volumeMismatchReason(o: Observed, m: ObservedMember): string | u
   const has = claim.storageClassName ?? '';
   if (storageClassName !== undefined && storageClassName !== has)
     return `its volume has ${formatStorageClass(has)}, and the spec asks for ${formatStorageClass(storageClassName)}`;
+  if (isOversized(o, m))
+    return `its volume must shrink from ${formatBytes(claim.requested ?? 0)} to ${o.cluster.spec.storage.size}`;
   const why = isVolumeTooSmall(o.cluster.spec, claim) ? expansionFailureReason(o, { ...m, claim }, has) : undefined;
   return why && `${formatNeededExpansion(o, claim)}, but ${why}`;
 }
@@ -168,9 +172,9 @@ export function volumeShortfall(o: Observed, m: ObservedMember): string | undefi
   return why && `${m.name}: ${why}`;
 }
 
-/** Why this member has to be replaced by a new one on another volume. */
+/** Why this member has to be replaced by a new one on another volume. None is while the new ones are too small. */
 export const storageReplacementReason = (o: Observed, m: ObservedMember): string | undefined =>
-  hasReplacePolicy(o.cluster.spec)
+  hasReplacePolicy(o.cluster.spec) && !isShrinkBlocked(o)
     ? (mediumMismatchReason(o, m) ?? volumeMismatchReason(o, m) ?? misplacementReason(o, m))
     : undefined;
 

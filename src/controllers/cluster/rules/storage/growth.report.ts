@@ -1,10 +1,11 @@
 // Warns of volumes that are too small for the quota or the WAL, or cannot grow to `storage.maxSize`. Pure.
-import { volumeBytesWithoutWAL, volumeForQuota } from '../../../../etcd/arguments.ts';
-import { snapshotCountForVolume } from '../../../../etcd/wal.ts';
+import { roundUpVolumeSize, volumeBytesWithoutWAL, volumeForQuota } from '../../../../etcd/arguments.ts';
+import { fixedWALBytes, snapshotCountForVolume } from '../../../../etcd/wal.ts';
 import { formatExactBytes } from '../../../../values/quantity.ts';
 import { volumeBytesOf } from '../../assess/storage/full-volume.ts';
 import { growthObstacle, isHalfFull, largestUsefulBytes, nextVolumeSize } from '../../assess/storage/growth.ts';
 import { formatMemberNames, presumedVoters, reachableAnswerOf } from '../../assess/members.ts';
+import { largestDatabaseBytes } from '../../assess/storage/space.ts';
 import { hasReplacePolicy, isExpansionFailing } from '../../assess/storage/volumes.ts';
 import { isWALTooLarge } from '../../assess/storage/wal.ts';
 import { windowClosedNow } from '../../assess/wanted.ts';
@@ -29,6 +30,18 @@ export function quotaWarning(o: Observed): Warning | undefined {
     reason: 'QuotaExceedsVolume',
     message: `etcd can crash on a full disk: the volumes cannot hold the quota of ${etcd.backendQuota}, the WAL, and the copy that a defragmentation writes.`,
     action: `Set spec.storage.${field} to ${formatExactBytes(volumeForQuota(quota))}, or lower spec.etcd.backendQuota.`,
+  };
+}
+
+/** Warns of volumes that are too small for any WAL. etcd works on them until its first WAL file is full. */
+export function smallVolumeWarning(o: Observed): Warning | undefined {
+  const needed = fixedWALBytes + largestDatabaseBytes(o);
+  const members = presumedVoters(o).filter((m) => volumeBytesOf(o, m) < needed);
+  if (members.length === 0) return undefined;
+  return {
+    reason: 'VolumeBelowMinimum',
+    message: `etcd can crash on a full volume, also with few writes: ${formatMemberNames(members)} cannot hold the database and three WAL files of 64 MB.`,
+    action: `Set spec.storage.size to at least ${formatExactBytes(Math.max(roundUpVolumeSize(needed), 256 * 2 ** 20))}.`,
   };
 }
 

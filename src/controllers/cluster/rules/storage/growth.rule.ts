@@ -1,6 +1,6 @@
 // Chooses a larger volume size with `storage.maxSize`, and notes it on the PVCs. The rules `storage` and `rollout` then
 // act as after an edit of `storage.size`.
-// Danger avoided: volumes, which never shrink, grow for space that a defragmentation would free.
+// Danger avoided: volumes, which never shrink by themselves, grow for space that a defragmentation would free.
 import { formatBytes } from '../../../../values/quantity.ts';
 import {
   growthObstacle,
@@ -10,6 +10,8 @@ import {
   volumeSizeForWAL,
 } from '../../assess/storage/growth.ts';
 import { isDefragmentationDue } from '../../assess/rollout/restart.ts';
+import { presumedVoters } from '../../assess/members.ts';
+import { beforeShrink, isOversized } from '../../assess/storage/shrink.ts';
 import { liveDataBytes } from '../../assess/storage/space.ts';
 import { bytesOf, grownSizeOf } from '../../observed/grown-size.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -24,7 +26,7 @@ export const growthRule: Rule = {
     withLowPriority(
       recordGrownSize(
         o,
-        dueVolumeSize(o),
+        dueVolumeSize(presumedVoters(o).every((m) => isOversized(o, m)) ? beforeShrink(o) : o),
         `The data has ${formatBytes(liveDataBytes(o))}, half of the quota or more. `,
       ) ??
         recordGrownSize(o, volumeSizeForWAL(o), 'The WAL and the database need more room. ') ??

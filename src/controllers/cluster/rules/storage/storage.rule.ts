@@ -5,6 +5,7 @@ import { formatBytes } from '../../../../values/quantity.ts';
 import { volumeLossReason } from '../../assess/data.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { hasCrashedOnFullVolume, hasGrownUnderPod } from '../../assess/storage/full-volume.ts';
+import { formatShrinkLimits, isShrinkBlocked, shrinkingFrom } from '../../assess/storage/shrink.ts';
 import { isFormerMember } from '../../assess/identity.ts';
 import { mediumMismatchReason } from '../../assess/medium.ts';
 import { isHealthy, isOnDeadNode, isVoter, leaderOf, formatMemberNames, presumedVoters } from '../../assess/members.ts';
@@ -101,12 +102,21 @@ const fullVolumeWaitMs = 60_000;
  */
 function reportUnchangeableVolumes(o: Observed, fixed: readonly ObservedMember[]): RuleVerdict | undefined {
   const why = describeStorageMismatch(o, fixed);
+  if (isShrinkBlocked(o)) return reportBlockedShrink(o);
   if (fixed.some((m) => storageReplacementReason(o, m) === undefined))
     return stalled('VolumesCannotChange', why, {
       next: 'All members keep running on the volumes that they have.',
       action: `Set \`spec.storage.updatePolicy: Replace\`, and members on new volumes replace the old ones. Or ${grownSizeOf(o) === o.cluster.spec.storage.size ? 'lower `spec.storage.maxSize`' : 'set the spec back'}.`,
     });
   return fixed.some((m) => isReplacedForSpec(o, m)) ? undefined : waitForVolumeReplacement(o, why);
+}
+
+function reportBlockedShrink(o: Observed): RuleVerdict {
+  const message = `The volumes do not shrink to ${o.cluster.spec.storage.size}: the new quota must be twice the largest database file, and the volume must hold the WAL too.`;
+  return stalled('VolumesCannotChange', message, {
+    next: 'All members keep their volumes and quotas. The shrink goes on when the data fits.',
+    action: `Delete keys and defragment, or set ${formatShrinkLimits(o)}. To revert, set the size to ${shrinkingFrom(o)?.specSize ?? ''}.`,
+  });
 }
 
 /** How the storage differs from the spec. The cause of the first member stands for all: most often it is the same. */

@@ -10,6 +10,7 @@ import { tlsSpec } from '../../../../support/loop/certificates.ts';
 import {
   claim,
   down,
+  inMemory,
   latched,
   member,
   members,
@@ -22,6 +23,7 @@ import {
   withStatus,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
+import { sized } from '../../../../support/builders/on-volumes.ts';
 import { authSpec } from '../../../../support/loop/users.ts';
 import { lintMessages } from '../../../../support/wording.ts';
 import { withDatabaseSize } from '../../../../support/builders/full-databases.ts';
@@ -191,6 +193,25 @@ test.each([
 ])('memory for $gib GiB with $asked is too small: $warns', ({ gib, asked, warns }) => {
   const o = observed(members(runs('a', '3.6.18', pod({ resources: { asked } }))), withDatabaseSize(gib));
   expect(reasonsIn(o).includes('MemoryTooSmall')).toBe(warns);
+});
+
+describe('a volume that cannot hold three WAL files', () => {
+  const warningsAt = (size: string, ...more: readonly MemberModifier[]) =>
+    warningsOf(observed(withSpec({ storage: { size } }), members(member('a', voter(), sized(size), ...more))));
+
+  test.each([
+    ['a PVC', []],
+    ['memory', [inMemory()]],
+  ])('has a warning before any write, which its advice ends: %s', (_, more) => {
+    const warnings = warningsAt('100Mi', ...more);
+    expect(warnings).toMatchObject([{ reason: 'VolumeBelowMinimum', action: expect.stringContaining('256Mi') }]);
+    expect(lintMessages(warnings[0])).toEqual([]);
+    expect(warningsAt('256Mi', ...more)).toEqual([]);
+  });
+
+  test('has none if it is larger than its request', () => {
+    expect(warningsAt('100Mi', claim({ capacity: 2 ** 30 }))).toEqual([]);
+  });
 });
 
 describe('an explicit quota', () => {

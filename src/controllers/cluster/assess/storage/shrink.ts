@@ -1,0 +1,90 @@
+// Smaller volumes after a lowering of `storage.size`: which members are replaced, and when the data fits. Pure.
+// Dangers avoided: an old member restarts with a quota below its data. A new member gets a volume that cannot hold it.
+import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
+import { maxQuotaBytes, roundUpVolumeSize, volumeForQuota } from '../../../../etcd/arguments.ts';
+import { fixedWALBytes } from '../../../../etcd/wal.ts';
+import { memoizeByObjectAndKey } from '../../../../values/memo.ts';
+import { formatExactBytes, isQuantityBelow } from '../../../../values/quantity.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { quotaOf } from '../../desired/arguments.ts';
+import { bytesOf } from '../../observed/grown-size.ts';
+import { isSizeLowered } from '../../observed/lowered-size.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { areFirstMembersFinal } from '../identity.ts';
+import { largestDatabaseBytes } from './space.ts';
+
+export type ShrinkInputs = Pick<Observed, 'cluster' | 'members' | 'specSize'>;
+type RecordedStorage = NonNullable<EtcdClusterStatus['recordedStorage']>;
+
+/** The settings from which the volumes shrink. Undefined if they do not, also while `maxSize` keeps them large. */
+export function shrinkingFrom(o: ShrinkInputs): RecordedStorage | undefined {
+  const { spec, status } = o.cluster;
+  const recorded = status?.recordedStorage;
+  return isSizeLowered(o) && isQuantityBelow(spec.storage.size, recorded?.size) ? recorded : undefined;
+}
+
+/** Whether the member has a volume from before the shrink. By its request: a provisioner can give more than that. */
+export const isOversized = (o: ShrinkInputs, m: ObservedMember | undefined): boolean =>
+  shrinkingFrom(o) !== undefined && (m?.claim?.requested ?? 0) > bytesOf(o.cluster.spec.storage.size);
+
+/** The size of the largest database file. While no member answers, the status has it. */
+const databaseBytes = (o: ShrinkInputs): number => largestDatabaseBytes(o) || bytesOf(o.cluster.status?.dbSize);
+
+/** Whether the shrink waits: the new quota is not twice the database file, or the new volume has no room for the WAL. */
+export function isShrinkBlocked(o: ShrinkInputs): boolean {
+  if (shrinkingFrom(o) === undefined) return false;
+  const { spec } = o.cluster;
+  const bytes = databaseBytes(o);
+  return (quotaOf(spec) ?? 0) < 2 * bytes || bytesOf(spec.storage.size) < fixedWALBytes + bytes;
+}
+
+/** The settings with which a blocked shrink goes on, for a message. */
+export function formatShrinkLimits(o: ShrinkInputs): string {
+  const bytes = databaseBytes(o);
+  const quota = roundUpVolumeSize(2 * bytes);
+  const size = formatExactBytes(Math.max(volumeForQuota(quota), roundUpVolumeSize(fixedWALBytes + bytes)));
+  const isQuotaGiven = o.cluster.spec.etcd.backendQuota !== undefined || quota > maxQuotaBytes;
+  return `\`spec.storage.size\` to ${size}${isQuotaGiven ? ` and \`spec.etcd.backendQuota\` to ${formatExactBytes(quota)}` : ''}`;
+}
+
+/** The observation with the size and the quota from before the shrink. */
+export function beforeShrink<T extends ShrinkInputs>(o: T): T {
+  const from = shrinkingFrom(o);
+  if (from === undefined) return o;
+  const spec = withRecordedStorage(o.cluster.spec, `${from.size} ${from.backendQuota ?? ''}`);
+  return { ...o, specSize: from.specSize, cluster: { ...o.cluster, spec } };
+}
+
+/** Memoized, because the Pod hashes are cached for each spec object. */
+const withRecordedStorage = memoizeByObjectAndKey((spec: EtcdClusterSpec, sizeAndQuota: string): EtcdClusterSpec => {
+  const [size = '', backendQuota = ''] = sizeAndQuota.split(' ');
+  const { backendQuota: _, ...etcd } = spec.etcd;
+  return { ...spec, storage: { ...spec.storage, size }, etcd: backendQuota === '' ? etcd : { ...etcd, backendQuota } };
+});
+
+/**
+ * The observation with the size and the quota that apply to this member, or to a new one. Old members keep theirs. While
+ * the shrink waits, so does a member that a repair adds.
+ */
+export function withStorageOf<T extends ShrinkInputs>(o: T, m?: ObservedMember): T {
+  return (m?.claim === undefined ? isShrinkBlocked(o) : isOversized(o, m)) ? beforeShrink(o) : o;
+}
+
+/** `status.recordedStorage`. It follows the spec, except from a lowering until the last large volume has left. */
+export function nextRecordedStorage(o: Observed): RecordedStorage | undefined {
+  const { spec, status } = o.cluster;
+  const { size } = spec.storage;
+  const current = withoutUndefined<RecordedStorage>({
+    specSize: o.specSize ?? size,
+    size,
+    backendQuota: spec.etcd.backendQuota,
+  });
+  const recorded = status?.recordedStorage;
+  if (recorded === undefined || !isSizeLowered(o)) return areFirstMembersFinal(o) ? current : undefined;
+  if (shrinkingFrom(o) === undefined) return { ...current, specSize: recorded.specSize, lowered: true };
+  // A restore or recovery has a moment without members. Its data can still need the large volumes.
+  const present = o.members.filter(({ latch, pod }) => latch.removed === undefined || pod !== undefined);
+  const hasEnded = areFirstMembersFinal(o) && present.length > 0 && !present.some((m) => isOversized(o, m));
+  return hasEnded ? current : { ...recorded, lowered: true };
+}
