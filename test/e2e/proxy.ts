@@ -2,12 +2,13 @@
 import { put, valueOf } from '../support/e2e/etcd.ts';
 import { applyCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
+import { etcdSnapshots } from '../support/e2e/kinds.ts';
 import { expectPodsRecreated, memberPods, memberURLs, namesOf } from '../support/e2e/members.ts';
 import { operatorNamespace, operatorPodNames } from '../support/e2e/operator.ts';
 import { injectProxy, proxyVariables, startProxy, unpackTinyproxy, type CompanyProxy } from '../support/e2e/proxy.ts';
 import { createS3Credentials, externalAddress, startExternalS3 } from '../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
-import { createSnapshot, waitForSnapshot } from '../support/e2e/snapshots.ts';
+import { createSnapshot } from '../support/e2e/snapshots.ts';
 import { until } from '../support/e2e/wait.ts';
 import { standbyName } from '../support/move-in/steps.ts';
 import { move } from './move-in.ts';
@@ -111,11 +112,16 @@ export const operatorBehindProxy: Scenario = {
       injectProxy(run, server),
       createS3Credentials(run),
     ]);
-    const destination = await startExternalS3(run);
+    // Tinyproxy removes the port 443 from the header Host, which is signed.
+    const destination = await startExternalS3(run, 7070);
     await applyCluster(run, 'etcd', { size: 1, tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } } });
     await waitUntilSettled(run, 'etcd');
     await createSnapshot(run, 'first', { destination, verify: 'Restore', deletionPolicy: 'Retain' });
-    assertInvariant((await waitForSnapshot(run, 'first')).status?.verified === 'Restore', 'it was not restored');
+    await until('the snapshot to be verified', async () => {
+      const { status } = await run.api.get(etcdSnapshots, { namespace: run.namespace, name: 'first' });
+      assertInvariant(status?.lastFailure?.reason !== 'StoreRefused', status?.message ?? '');
+      return status?.verified === 'Restore' ? { is: true } : { seen: status?.message ?? 'no status yet' };
+    });
     const requests = server.requests();
     for (const method of ['PUT', 'GET'])
       assertInvariant(

@@ -69,13 +69,13 @@ export async function startS3({ api, namespace, local }: ScenarioRun, node?: str
 /** An address for documentation, which no private range has. It exists only in the network of the local cluster. */
 export const externalAddress = '203.0.113.10';
 
-/** Starts an S3 server outside of Kubernetes, at the port of a cloud's store but without TLS. */
-export async function startExternalS3(run: ScenarioRun): Promise<Destination> {
+/** Starts an S3 server outside of Kubernetes, by default at the port of a cloud's store, but without TLS. */
+export async function startExternalS3(run: ScenarioRun, port = 443): Promise<Destination> {
   const { local, namespace } = run;
   assertInvariant(local !== undefined, 'the network is not ours');
   const program = (await ensureBinaries(['versitygw'], () => undefined))('versitygw', 'versitygw');
   const folder = `${runFolder}/${namespace}`;
-  const address = `${externalAddress}:443`;
+  const address = `${externalAddress}:${port}`;
   const script = `mkdir -p ${folder}/backups && ip address replace ${externalAddress}/32 dev lo && exec "$0" "$@"`;
   const server = local.run(['sh', '-c', script, program, ...serverArguments(address, folder)], { stdio: 'ignore' });
   run.atEnd(async () => {
