@@ -2700,7 +2700,7 @@ spec:
                 selector:
                   type: string
                   maxLength: 512
-                  description: Label selector of the Pods, for the scale subresource.
+                  description: Label selector of the Pods of all members, for the scale subresource.
                 dbSize:
                   type: string
                   maxLength: 32
@@ -2728,7 +2728,7 @@ spec:
                     specSize:
                       type: string
                       maxLength: 32
-                      description: spec.storage.size.
+                      description: The value of spec.storage.size.
                     size:
                       type: string
                       maxLength: 32
@@ -2736,10 +2736,10 @@ spec:
                     backendQuota:
                       type: string
                       maxLength: 32
-                      description: spec.etcd.backendQuota.
+                      description: The value of spec.etcd.backendQuota.
                     lowered:
                       type: boolean
-                      description: spec.storage.size was lowered, and the volumes have not followed yet.
+                      description: True if spec.storage.size was lowered, and the volumes have not followed yet.
                   required:
                     - specSize
                     - size

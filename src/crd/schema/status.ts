@@ -232,7 +232,9 @@ export const clusterStatusSchema = object(
     ),
     zoneFailuresTolerated: Type.Optional(integer('The same for zones. Also absent if the zone of a voter is unknown.')),
     leader: Type.Optional(text('Name of the leader.')),
-    selector: Type.Optional(text('Label selector of the Pods, for the scale subresource.', { maxLength: 512 })),
+    selector: Type.Optional(
+      text('Label selector of the Pods of all members, for the scale subresource.', { maxLength: 512 }),
+    ),
     dbSize: Type.Optional(size('Size of the largest database of a member.')),
     quota: Type.Optional(size('Size at which etcd stops accepting writes.')),
     ...storageStatusFields,

@@ -1,6 +1,5 @@
 // The whole status of an EtcdCluster, from an observation and its plan. Pure.
 import { takesRevisionFromClock } from '../../../crd/helpers/from-backup.ts';
-import { labels } from '../../../crd/labels.ts';
 import type { EtcdClusterStatus, StepStatus } from '../../../crd/schema/etcdcluster.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
 import { failuresTolerated } from '../../../etcd/quorum.ts';
@@ -29,6 +28,7 @@ import { tlsInEffect, targetTLS } from '../assess/tls/tls.ts';
 import { upgradePath } from '../assess/versions/upgrade-path.ts';
 import { windowClosedNow, effectiveSize, wantedSize } from '../assess/wanted.ts';
 import { clientURLOfService } from '../desired/names.ts';
+import { memberSelector } from '../desired/services.ts';
 import { usesTLS, wantedTLS } from '../desired/tls.ts';
 import { grownSizeOf } from '../observed/grown-size.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -67,7 +67,9 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     ...storageSizeFields(o),
     alarms: alarmsStatus(o),
     leader: leaderOf(o)?.name,
-    selector: `${labels.cluster}=${cluster.name},${labels.clusterUID}=${cluster.uid},${labels.role}=voter`,
+    selector: Object.entries(memberSelector(cluster))
+      .map((label) => label.join('='))
+      .join(),
     members: memberStatuses(o),
     ...fieldsOfFirstStep(o, stepsOf(plan)[0]),
     nextWindowTime: nextWindowTime(o),
