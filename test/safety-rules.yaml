@@ -555,6 +555,14 @@ test/unit/controllers/cluster/rules/rollout/rollout-asked.test.ts:
   - a member that restarted after the request does not restart again
   - a Pod from the same second as the request counts as older
   - a restart needs a new Pod, not a new image
+test/unit/controllers/cluster/rules/rollout/correction.test.ts:
+  - the restart of a voter that gets no clients never ends a quorum
+  - no voter restarts for a correction beside a canary that fails
+  - a correction deletes no Pod with data in memory
+  - a member that exceeds its memory limit is not replaced by one with the same limit
+test/unit/controllers/cluster/loop/corrections.test.ts:
+  - the second member stops only when the kubelet has reported the first as ready
+  - a voter that serves stays until its successor with another spec serves
 test/unit/controllers/cluster/rules/rollout/rollout-down.test.ts:
   - a member that was down before the change is replaced as usual
   - a member that is down because of the change is not replaced

@@ -98,6 +98,7 @@ import { snapshot, snapshotInS3 } from './snapshot.ts';
 import { standby } from './standby.ts';
 import { peerIssuer, peerSecret } from './peer-issuer.ts';
 import { preparedRestores } from './restore-prepared.ts';
+import { correction, failedChange } from './corrections.ts';
 import { sidecars } from './sidecars.ts';
 import { unreadySidecar } from './unready.ts';
 import { tlsRenewed } from './tls-renewed.ts';
@@ -149,6 +150,8 @@ export const scenarios: readonly Scenario[] = [
   peerIssuer,
   peerSecret,
   sidecars,
+  failedChange,
+  correction,
   unreadySidecar,
   proxy,
   users,

@@ -273,9 +273,25 @@ const isDowngradeRestart = (c: StepCase): boolean => minorNumberOf(versionAfter(
 const isRestart = (c: StepCase): boolean =>
   c.m.listed === 'voter' && isUp(c.m) && needsRestart(c.before, c.m, versionAfter(c)) && c.before.size > 0;
 
-const invariantsIfRestart = Object.fromEntries(
-  Object.entries(restartInvariants).map(([sentence, is]) => [sentence, (c: StepCase) => isRestart(c) && is(c)]),
-);
+/** Whether the member gets no clients, and the operator has seen that for long. It then restarts out of turn. */
+const isCorrection = ({ m, before }: StepCase): boolean =>
+  (!m.gate || ['hangs', 'apart', 'unheard'].includes(m.fault)) &&
+  Object.entries(before.memory.since).some(([name, time]) => name.startsWith(`unserved ${m.name} `) && time === 'long');
+
+const invariantsIfRestart: StepInvariants = {
+  ...Object.fromEntries(
+    Object.entries(restartInvariants).map(([sentence, is]) => [
+      sentence,
+      (c: StepCase) => isRestart(c) && !isCorrection(c) && is(c),
+    ]),
+  ),
+  'ends the quorum to correct a voter': (c) =>
+    isRestart(c) &&
+    isCorrection(c) &&
+    hasQuorum(c.before) &&
+    !(voterCount(c.before) === 1 && c.before.onlyMember === 'Restart') &&
+    voters(c.before).filter((other) => other !== c.m && isUp(other)).length < quorumSize(voterCount(c.before)),
+};
 
 /** Without a membership list, a learner that was never told to start looks like a new member. */
 const looksNew = (w: SimState, m: SimMember): boolean => m.listed === 'learner' && isUnused(m) && !hasQuorum(w);

@@ -118,10 +118,14 @@ function findAct(
   return { held };
 }
 
-/** The plan if no rule acts: the first stall, else the first wait, side notes last, else settled. */
+/** The plan if no rule acts: the stall on a cause, or the first stall, or the first wait (side notes last), or settled. */
 function planWithoutAct(o: Observed, held: readonly Held[]): Plan {
   const unsettled = held.filter((h) => h.settles !== true);
-  const headline = unsettled.find((h) => h.kind === 'stalled') ?? unsettled.find((h) => !isSideNote(h)) ?? unsettled[0];
+  const headline =
+    unsettled.find((h) => h.namesCause) ??
+    unsettled.find((h) => h.kind === 'stalled') ??
+    unsettled.find((h) => !isSideNote(h)) ??
+    unsettled[0];
   if (headline === undefined) return { ...settledPlan(o, held.at(-1)), held: [] };
   return { ...headline, held: unsettled.filter((h) => h !== headline) };
 }

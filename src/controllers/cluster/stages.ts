@@ -49,6 +49,7 @@ import { recoverQuorumRule } from './rules/recovery/recover-quorum.rule.ts';
 import { restoreInPlaceRule } from './rules/recovery/restore-in-place.rule.ts';
 import { restoreRule } from './rules/recovery/restore.rule.ts';
 import { retainedRule } from './rules/recovery/retained.rule.ts';
+import { correctionRule } from './rules/rollout/correction.rule.ts';
 import { downgradeRule } from './rules/rollout/downgrade.rule.ts';
 import { rolloutRule } from './rules/rollout/rollout.rule.ts';
 import type { Need, Rule } from './rules/shared/rule.ts';
@@ -116,18 +117,18 @@ const needsToAddVoters: readonly Need[] = [
   'own data',
   'known alarms',
 ];
-/** The preconditions of rules that restart a member. */
-const needsToRestartMembers: readonly Need[] = [
+/** The preconditions of the restart of a member that gets no clients. */
+const needsToCorrectMembers: readonly Need[] = [
   'certificates',
-  'started members',
   'same data',
   'right data',
   'known alarms',
-  'storage',
   'one membership list',
   'no defragmentation',
   'own downgrade',
 ];
+/** The preconditions of rules that restart a member that serves. */
+const needsToRestartMembers: readonly Need[] = [...needsToCorrectMembers, 'started members', 'storage'];
 
 /** All stages with their rules, in evaluation order. */
 export const stages: readonly Stage[] = [
@@ -253,6 +254,7 @@ export const stages: readonly Stage[] = [
       { rule: imagesRule, needs: [] },
       { rule: growthRule, needs: [] },
       { rule: storageRule, needs: [] },
+      { rule: correctionRule, needs: needsToCorrectMembers },
       { rule: unreadyRule, needs: 'nothing' },
       { rule: rolloutRule, needs: needsToRestartMembers },
       {

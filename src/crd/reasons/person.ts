@@ -104,7 +104,7 @@ export const personReasons = {
   ),
   RolloutStalled: person(
     'A change of the spec or version does not work, or a new Pod does not start. The rollout has stopped.',
-    'If etcd exits, or the kubelet refuses the Pod, fix or revert the spec. Otherwise give the Pod what it waits for: a node, its volume or its image. The rollout then continues.',
+    'Fix or revert the spec, or give the Pod what it waits for: a node, its volume or its image. If the correction waits for `rollout.paused` or for data in memory, the action has the command.',
   ),
   WaitingForNode: person(
     'A member restarts later, because its node is cordoned.',

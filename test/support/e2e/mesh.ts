@@ -2,11 +2,11 @@
 // classic one that runs for ever.
 import { labels } from '../../../src/crd/labels.ts';
 
-const sleepUntilSigtermScript = (code: number): string =>
+export const sleepUntilSigtermScript = (code: number): string =>
   `trap 'exit ${String(code)}' TERM; busybox sleep 2147483647 & wait`;
 
 /** A CEL expression for a restricted busybox container that runs this script, for an admission policy to inject. */
-function celContainer(list: string, name: string, image: string, script: string, more = ''): string {
+export function celContainer(list: string, name: string, image: string, script: string, more = ''): string {
   const type = `Object.spec.${list}`;
   const capabilities = `${type}.securityContext.capabilities{drop: ["ALL"]}`;
   const seccomp = `${type}.securityContext.seccompProfile{type: "RuntimeDefault"}`;
@@ -17,7 +17,7 @@ function celContainer(list: string, name: string, image: string, script: string,
 }
 
 /** A CEL expression for a JSON Patch `add` at this path below `/spec`. */
-const jsonPatchAdd = (path: string, value: string): string =>
+export const jsonPatchAdd = (path: string, value: string): string =>
   `JSONPatch{op: "add", path: "/spec/${path}", value: ${value}}`;
 
 /**

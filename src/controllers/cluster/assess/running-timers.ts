@@ -11,6 +11,7 @@ import { isNewMember } from './identity.ts';
 import { isStartAwaited } from './integrity/starts.ts';
 import { isOnDeadNode, isStrayLearner, isVoter, leaderOf, raftIndexOf, isSlow } from './members.ts';
 import { isUnrouted } from './membership/unready.ts';
+import { isUnserved, unservedTimer } from './rollout/unserved.ts';
 import { volumeTimers } from './storage/volumes.ts';
 import { isPaused } from './wanted.ts';
 
@@ -24,7 +25,12 @@ export function runningTimers(o: Observed): readonly Timer[] {
 
   // The member of a restore in place that has its data, and no Pod yet, while the old members still serve.
   const lacksPod = successor?.claim !== undefined && !prepared.some(({ name }) => name === successor.name);
-  return [...memberTimers(o), ...(lacksPod && !awaitsRestore(successor) ? [timer('podless', successor)] : [])];
+  const unserved = o.members.filter((m) => isUnserved(o, m)).map((m) => unservedTimer(o, m));
+  return [
+    ...memberTimers(o),
+    ...unserved,
+    ...(lacksPod && !awaitsRestore(successor) ? [timer('podless', successor)] : []),
+  ];
 }
 
 function memberTimers(o: Observed): readonly Timer[] {

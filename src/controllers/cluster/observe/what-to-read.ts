@@ -264,7 +264,7 @@ function membersWithoutClaim(cluster: ClusterName, reads: KubeReads, { membershi
 export function needsPeerConnections(
   o: Parameters<typeof isRolling>[0] & Pick<Observed, 'nodes' | 'earlier' | 'refusals' | 'tasks'>,
 ): boolean {
-  if (isActRefused(o) || hasTimerOfKind(o, 'apart', 'uncompared') || isRolling(o)) return true;
+  if (isActRefused(o) || hasTimerOfKind(o, 'apart', 'uncompared', 'unserved') || isRolling(o)) return true;
   if (acceptedTasks(o, 'ReplaceMember').length > 0) return true;
   if (mayNeedSpace(o) || o.members.some(isSilentProcess)) return true;
   const voters = o.members.filter((m) => m.listed?.isLearner === false || (m.answer.reachable && !m.answer.isLearner));

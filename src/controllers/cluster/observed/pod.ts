@@ -49,6 +49,8 @@ export interface PodFacts {
   readonly withdrawnAt?: number;
   /** The same, for a restart or removal. */
   readonly stoppingSince?: number;
+  /** The same, for a degraded member. */
+  readonly degradedSince?: number;
   /** The Pod has the label that the selector of a load balancer requires. */
   readonly serving?: true;
   /** A readiness gate of somebody else that is not open, such as that of a load balancer's controller. */
@@ -107,6 +109,7 @@ export function podFacts(pod: Pod): PodFacts {
     inQuorum: findPodCondition(pod, inQuorumGate)?.status === 'True',
     withdrawnAt: gateClosedAt(pod, withdrawalReason),
     stoppingSince: gateClosedAt(pod, stoppingReason),
+    degradedSince: gateClosedAt(pod, degradedReason),
     ...readinessFacts(pod),
     containersReady: areContainersReady(pod),
     failsReadiness: failsReadiness(pod),
@@ -141,6 +144,8 @@ function readinessFacts(pod: Pod) {
 export const withdrawalReason = 'Defragmenting';
 /** The reason of a readiness gate that is closed before a restart or removal. */
 export const stoppingReason = 'Stopping';
+/** The reason of a readiness gate that is closed for a slow, stuck or partitioned member. */
+export const degradedReason = 'Degraded';
 
 /** When the Pod's readiness gate was closed, in milliseconds since the epoch. Undefined if it has another reason. */
 function gateClosedAt(pod: Pod, wanted: string): number | undefined {

@@ -18,6 +18,8 @@ const timerKinds = {
   unready: byID,
   /** The same, while the operator wants it to get clients. */
   unrouted: byID,
+  /** A member serves no clients. Each Pod and image has its own time, and so has each outage of the quorum. */
+  unserved: ({ name, pod }: ObservedMember, hasQuorum: boolean) => [name, pod?.uid, pod?.imageHash, hasQuorum],
   /** A voter is not back after a restart for a new spec. */
   unstarted: byName,
   /** A healthy voter waits for the comparison of its start. */

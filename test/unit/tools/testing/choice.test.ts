@@ -102,6 +102,8 @@ describe('npm test', () => {
       'dns-outage',
       'load-balancer',
       'sidecars',
+      'failed-change',
+      'correction',
       'stalled-disks',
       'zones',
       'member-stopped',

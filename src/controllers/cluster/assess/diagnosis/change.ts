@@ -52,10 +52,15 @@ function isStartProgressing(o: Observed, m: ObservedMember, server: Server): boo
 }
 
 function specVerdictOf(o: Observed, m: ObservedMember, server: Server): Change['spec'] {
-  if (!canFailOnSpec(m, server) || healthyVoters(o).some((voter) => hasSameSpec(voter, m))) return 'cleared';
+  const worksElsewhere = healthyVoters(o).some((voter) => hasSameSpec(voter, m)) && !exceedsMemoryLimit(m, server);
+  if (!canFailOnSpec(m, server) || worksElsewhere) return 'cleared';
   if (m.pod?.node === undefined || isOutdated(o, m) || wasDownBefore(o, m)) return 'inconclusive';
   return server.state === 'waiting' ? 'untested' : 'blamed';
 }
+
+/** That another member stays below the same limit proves nothing: one that catches up needs more, and so does a learner. */
+const exceedsMemoryLimit = ({ pod }: ObservedMember, { crash }: Server): boolean =>
+  crash?.cause === 'OutOfMemory' && pod?.resources?.asked?.limits?.['memory'] !== undefined;
 
 function canFailOnSpec({ pod, claim }: ObservedMember, server: Server): boolean {
   // After a clean exit the kubelet starts etcd again, but it can wait for some minutes before that.

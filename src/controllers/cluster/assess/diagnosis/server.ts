@@ -1,9 +1,11 @@
 // The state of a member's etcd process, mostly as Kubernetes reports it. Pure.
 // Danger avoided: a slow start counts as a failure, and the member is replaced or a good spec is reverted.
 import { defragmentsAtStart } from '../../../../etcd/arguments.ts';
+import { databaseReadAllowanceMs } from '../../../../etcd/read-allowance.ts';
 import { podStartTimeoutMs, unschedulableAdviceMs } from '../../../../values/platform-times.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import type { ContainerFacts } from '../../observed/container.ts';
+import { bytesOf } from '../../observed/grown-size.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { PodFacts } from '../../observed/pod.ts';
@@ -62,9 +64,10 @@ const maxStartupDefragmentationMs = 600_000;
 
 /**
  * How much longer etcd can need to start with a large database. It makes four passes over it: a defragmentation reads
- * and writes it, and the index and the corruption check read it.
+ * and writes it, and the index and the corruption check read it. Without a quorum, the status has the last size.
  */
-export const loadingAllowanceMs = (o: Observed): number => 4 * readAllowanceMs(o);
+export const loadingAllowanceMs = (o: Observed): number =>
+  4 * Math.max(readAllowanceMs(o), o.membership.known ? 0 : databaseReadAllowanceMs(bytesOf(o.cluster.status?.dbSize)));
 
 export function serverOf(o: Observed, m: ObservedMember): Server {
   const { pod } = m;

@@ -20,6 +20,7 @@ import { areSidecarsProven } from '../sidecars.ts';
 import { authTokenOf, pinnedAuthToken, withAuthToken } from '../auth/token-type.ts';
 import { haveAllCertificates } from '../tls/tls.ts';
 import { specProblems } from '../wanted.ts';
+import { hasComeToServe } from './unserved.ts';
 
 /** `status.trial`: the canary member that gets a changed spec first, and the hash of that spec. */
 type Trial = NonNullable<EtcdClusterStatus['trial']>;
@@ -40,7 +41,9 @@ export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) =
     : trial;
 });
 
-const works = (o: Observed, m: ObservedMember): boolean => isHealthy(m) && areSidecarsProven(o, m);
+/** A member that still has to restart can be withdrawn for that. */
+const works = (o: Observed, m: ObservedMember): boolean =>
+  isOutdated(o, m) ? isHealthy(m) && areSidecarsProven(o, m) : hasComeToServe(o, m);
 
 /**
  * Whether the member is healthy, and not about to restart. Also if the restart was refused, or if a part of the change
@@ -70,8 +73,9 @@ const awaitsCrashingPeers = (o: Observed, m: ObservedMember): boolean =>
   isQuorumDown(o) &&
   o.members.some((other) => diagnose(o, other).server.crash?.isLooping === true);
 
-/** Whether a healthy voter runs with the current spec, which proves that the spec works. */
-const isSpecProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) && works(o, m) && !isOutdated(o, m));
+/** Whether a voter serves with the current spec, which proves that the spec works. */
+export const isSpecProven = (o: Observed): boolean =>
+  o.members.some((m) => isVoter(m) && works(o, m) && !isOutdated(o, m));
 
 /**
  * The canary state (`status.trial`) after this member gets the changed spec. A member that did not work before proves
@@ -98,7 +102,7 @@ function voterFailingOnSpec(o: Observed): ObservedMember | undefined {
  * as the canary, others stay down too.
  */
 function memberWithRefusedPod(o: Observed): ObservedMember | undefined {
-  if (!isActRefused(o, 'CreatingPods') || isSpecProven(o) || changedFields(o).length === 0) return undefined;
+  if (!isActRefused(o, 'CreatingPods') || isSpecProven(o) || !isSpecEdited(o)) return undefined;
   return o.members.find((m) => m.pod === undefined && hasStarted(m) && mayHavePod(o, m));
 }
 
@@ -135,6 +139,9 @@ export function formatChangedFields(o: Observed): string {
   const changed = changedFields(o).map((field) => `\`spec.${field}\``);
   return changed.length === 0 ? 'the spec' : formatShortList(changed);
 }
+
+/** Whether the spec differs from the last one with which all members ran. False if that is unknown. */
+export const isSpecEdited = (o: Observed): boolean => changedFields(o).length > 0;
 
 /** The fields that differ from the last spec with which all members ran. None if that is unknown. */
 function changedFields(o: Observed): readonly string[] {

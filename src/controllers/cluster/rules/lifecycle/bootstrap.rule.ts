@@ -215,8 +215,8 @@ function stallOnUnreachableMembers(o: Observed, members: readonly ObservedMember
     'Unreachable',
     `The first members run, but do not answer the operator: ${formatMembersWithCause(o, running)}.`,
     {
-      next: 'The operator continues when they answer.',
-      action: `Find what blocks ports 2379 to 2381 of the Pods: a NetworkPolicy (${kubectl(o, 'get networkpolicies')}), or a missing route.`,
+      next: 'The operator continues when they answer. After an edit of the spec, they restart with the same volumes.',
+      action: `Find what blocks ports 2379 to 2381 of the Pods: a NetworkPolicy (${kubectl(o, 'get networkpolicies')}), or a missing route. If a setting is the cause, correct the spec.`,
       lacks: ['started members'],
     },
   );

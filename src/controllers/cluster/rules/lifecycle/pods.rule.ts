@@ -1,25 +1,22 @@
 // Each member that has a PVC gets a Pod: also after a cold start, an eviction or a deleted Pod. A new Pod cannot start
 // a second cluster, because the ticket decides how etcd starts.
-import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { mayHavePod } from '../../assess/data.ts';
 import { isQuorumDown, diagnose, isReadyToStart } from '../../assess/diagnosis/diagnose.ts';
 import { awaits, type Server } from '../../assess/diagnosis/server.ts';
-import { hasStarted, isFormerMember, isNewMember, wasKnown } from '../../assess/identity.ts';
+import { areFirstMembersFinal, hasStarted, isFormerMember, isNewMember, wasKnown } from '../../assess/identity.ts';
 import { isColdStart } from '../../assess/integrity/starts.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { differsFromSpecAt, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
 import { followsSpec } from '../../assess/rollout/trial.ts';
 import { currentTLS, hasCertificates } from '../../assess/tls/tls.ts';
-import { versionWithoutQuorum } from '../../assess/versions/rollback.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import type { Role } from '../../desired/names.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { isActRefused } from '../../observed/refusals.ts';
 import { replacementOf } from '../../observed/standby/fence.ts';
-import { latchStep } from '../../steps/claim.ts';
-import { createPodStep, stepsToUpdate } from '../../steps/member.ts';
+import { createPodStep } from '../../steps/member.ts';
 import { deletePod } from '../../steps/pod.ts';
 import { type Step, formatStepTargets } from '../../steps/step.ts';
 import { renewTicket } from '../../steps/ticket.ts';
@@ -31,9 +28,9 @@ import {
   unschedulableMembers,
 } from '../membership/new-members.ts';
 import { vacatingMemberNames } from '../membership/placement.ts';
+import { correctionSteps, versionOfCorrection } from '../membership/restart.ts';
 import { act, actIfAny, wait, withLowPriority, type Rule } from '../shared/rule.ts';
 import { explainStuckPods } from '../shared/terminating.ts';
-import { versionAllowedNow } from '../versions/version-gate.ts';
 
 export const podsRule: Rule = {
   name: 'pods',
@@ -105,19 +102,11 @@ function recreateFailingPods(o: Observed) {
 /** The steps that give a failing Pod the current spec and version, unless that would lose data in memory. */
 function updateFailingPodSteps(o: Observed, m: ObservedMember): Step[] {
   if (!followsSpec(o, m.name)) return [];
-  const version = isNewMember(o, m) ? versionForNewMember(o) : (versionWithoutQuorum(o, m) ?? versionAllowedNow(o, m));
+  const version = isNewMember(o, m) ? versionForNewMember(o) : versionOfCorrection(o, m);
   // Another image keeps the Pod, and with it the data in memory.
-  if (version === undefined || (isInMemory(o, m) && !isNewMember(o, m) && needsNewPod(o, m, version))) return [];
-  return differsFromSpecAt(o, m, version)
-    ? [...latchRollback(o, m, version), ...stepsToUpdate(o, m, version, deletePod)]
-    : [];
-}
-
-/** The step that records a rollback to an older minor, so that it can be undone. */
-function latchRollback(o: Observed, m: ObservedMember, version: string): Step[] {
-  const { version: own = version, rolledBackFrom } = m.latch;
-  const isNew = !o.membership.known && isMinorAbove(own, version) && rolledBackFrom !== own;
-  return isNew ? latchStep(m, { rolledBackFrom: own }) : [];
+  const hasDataInMemory = isInMemory(o, m) && !isNewMember(o, m) && areFirstMembersFinal(o);
+  if (version === undefined || (hasDataInMemory && needsNewPod(o, m, version))) return [];
+  return differsFromSpecAt(o, m, version) ? correctionSteps(o, m, version, deletePod) : [];
 }
 
 /** Whether the member's Pod has no process worth keeping. One that has its ticket is about to start. */

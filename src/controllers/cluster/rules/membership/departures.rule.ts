@@ -26,6 +26,8 @@ import {
   availableReplacements,
 } from '../../assess/new-members.ts';
 import { isOutdated } from '../../assess/outdated.ts';
+import { isSpecProven } from '../../assess/rollout/trial.ts';
+import { needsCorrection } from '../../assess/rollout/unserved.ts';
 import { areSidecarsProven, describeUnprovenSidecar } from '../../assess/sidecars.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { isQuarantined } from '../../observed/latch.ts';
@@ -213,24 +215,23 @@ function removeServingVoter(o: Observed): RuleVerdict | undefined {
   const surplus = serving.slice(0, Math.min(voterCount(o) - wantedSize(o), quorumSize(voterCount(o)) - 1));
   return (
     waitIfRemovalUnsafe(o, first) ??
-    waitForSidecars(o, first) ??
+    waitForSuccessorToServe(o, first) ??
     transferLeadershipBefore(o, first, 'is removed') ??
     withdrawBeforeStop(o, surplus, 'removal') ??
     removeVoter(o, first)
   );
 }
 
-/** Keeps a member that serves clients until its successor has shown that its sidecars work. */
-function waitForSidecars(o: Observed, m: ObservedMember): RuleVerdict | undefined {
-  const next = stayingVoters(o).find((each) => !areSidecarsProven(o, each) && !isOutdated(o, each));
-  if (next === undefined || !areSidecarsProven(o, m)) return undefined;
-  return wait(
-    'WaitingForVoters',
-    `No voter can leave before ${next.name} is ready: ${describeUnprovenSidecar(o, next) ?? ''}.`,
-    {
-      next: describePendingRemoval(o, m, 'the sidecars of the others work'),
-    },
-  );
+/** Keeps a member that serves clients until its successor has shown that clients can use it with its spec. */
+function waitForSuccessorToServe(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const isUnproven = (each: ObservedMember) =>
+    !areSidecarsProven(o, each) || (isHealthy(each) && isOutdated(o, m) && !isSpecProven(o));
+  const next = stayingVoters(o).find((each) => !isOutdated(o, each) && isUnproven(each));
+  if (next === undefined || !areSidecarsProven(o, m) || needsCorrection(o, m)) return undefined;
+  const why = describeUnprovenSidecar(o, next) ?? 'it gets no clients yet';
+  return wait('WaitingForVoters', `No voter can leave before ${next.name} is ready: ${why}.`, {
+    next: describePendingRemoval(o, m, 'clients can use the others'),
+  });
 }
 
 const describePendingRemoval = (o: Observed, m: ObservedMember, when: string): string =>

@@ -15,12 +15,14 @@ import {
   leaderOf,
   neverJoined,
   voterCount,
+  voters,
   firstPreferringFollowers,
 } from '../../assess/members.ts';
 import { colocatedWith } from '../../assess/membership/placement.ts';
 import { rebalanceStateOf } from '../../assess/membership/rebalance.ts';
 import { newMembers } from '../../assess/new-members.ts';
 import {
+  differsFromSpecAt,
   growsWithRestart,
   isBehindSpec,
   isOutdated,
@@ -30,7 +32,8 @@ import {
 } from '../../assess/outdated.ts';
 import { isResizable } from '../../assess/rollout/resize.ts';
 import { formatRestartRequester } from '../../assess/rollout/restart.ts';
-import { trialOf } from '../../assess/rollout/trial.ts';
+import { followsSpec, trialOf } from '../../assess/rollout/trial.ts';
+import { hasFailedBeyondStart, needsCorrection } from '../../assess/rollout/unserved.ts';
 import { awaitsKubelet, formatNeededExpansion, storageReplacementReason } from '../../assess/storage/volumes.ts';
 import { isDowngrading, activeUpgradePath, versionsOf } from '../../assess/versions/upgrade-path.ts';
 import { windowClosedNow, specProblems, wantedSize } from '../../assess/wanted.ts';
@@ -162,7 +165,7 @@ const nextToReplaceForSpec = memoizeByObject((o: Observed): ObservedMember | und
   const behind = o.members.filter(
     (each) => isVoter(each) && (storageReplacementReason(o, each) !== undefined || isToReplace(each)),
   );
-  return firstPreferringFollowers(o, behind);
+  return behind.find((each) => needsCorrection(o, each)) ?? firstPreferringFollowers(o, behind);
 });
 
 /**
@@ -179,9 +182,10 @@ const replacesOnlyVoter = (o: Observed): boolean =>
 function isReplacementPaused(o: Observed): boolean {
   // More members exist, or are being created, than are wanted.
   const isReplacing = o.members.filter((m) => m.listed !== undefined).length + newMembers(o).length > wantedSize(o);
-  return (
-    o.cluster.spec.rollout.paused || ((windowClosedNow(o) !== undefined || lacksAdvertisedNodePort(o)) && !isReplacing)
-  );
+  // The replacement of the only voter takes the place of the restart that the rule `correction` gives to others.
+  const isCorrection = replacesOnlyVoter(o) && voters(o).some((m) => !isInMemory(o, m) && needsCorrection(o, m));
+  const waitsForWindow = windowClosedNow(o) !== undefined && !isCorrection;
+  return o.cluster.spec.rollout.paused || ((waitsForWindow || lacksAdvertisedNodePort(o)) && !isReplacing);
 }
 
 function learnerDeparture(o: Observed, m: ObservedMember): Departure | undefined {
@@ -202,13 +206,16 @@ function isReplacementDue(o: Observed, m: ObservedMember): boolean {
 }
 
 /**
- * Whether a learner has exited with an outdated version or spec, and must be replaced. A learner on a volume gets a new
- * Pod with the changed spec. One in memory cannot, so another learner takes its place.
+ * Whether a learner fails with an outdated version or spec, and must be replaced. One that has exited on a volume gets
+ * a new Pod with the changed spec instead.
  */
-const failsOnEarlierSpec = (o: Observed, m: ObservedMember): boolean =>
-  diagnose(o, m).server.reported === 'exited' &&
-  (!versionsInUse(o).includes(m.latch.version) ||
-    (isInMemory(o, m) && (isBehindSpec(o, m) || isPostponed(o, m) || isLeavingMemory(o, m))));
+function failsOnEarlierSpec(o: Observed, m: ObservedMember): boolean {
+  const hasExited = diagnose(o, m).server.reported === 'exited';
+  if (!hasExited && !hasFailedBeyondStart(o, m)) return false;
+  if (!versionsInUse(o).includes(m.latch.version)) return true;
+  if (hasExited) return isInMemory(o, m) && (isBehindSpec(o, m) || isPostponed(o, m) || isLeavingMemory(o, m));
+  return followsSpec(o, m.name) && differsFromSpecAt(o, m, m.latch.version);
+}
 
 /** The etcd versions of the voters, and the next one on the upgrade path. */
 const versionsInUse = (o: Observed): readonly (string | undefined)[] => [

@@ -24,6 +24,7 @@ import { staysWithdrawn } from '../../assess/membership/withdrawal.ts';
 import { describeFailingSidecar } from '../../assess/sidecars.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { degradedReason } from '../../observed/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { describeIncident, noteIncident } from '../degraded/degraded.ts';
 import { isWithdrawnToStop } from './withdrawal.ts';
@@ -103,7 +104,7 @@ function gateOfUnverifiedMember(o: Observed, m: ObservedMember): ReadinessGate |
 
 /** A closed readiness gate if the member is slow, stuck or partitioned, and clients are better off without it. */
 const gateOfDegradedMember = (o: Observed, m: ObservedMember): ReadinessGate | undefined =>
-  isKeptFromClients(o, m) ? closedGate('Degraded', `The member ${describeIncident(o, m) ?? ''}.`) : undefined;
+  isKeptFromClients(o, m) ? closedGate(degradedReason, `The member ${describeIncident(o, m) ?? ''}.`) : undefined;
 
 const awaitingAuthGate = closedGate('NoAuthentication', 'Clients are let in after authentication is on.');
 /** The closed gate of a member that still requires client certificates. */

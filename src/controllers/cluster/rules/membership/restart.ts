@@ -1,16 +1,22 @@
 // Which member restarts next, and why it waits: the PodDisruptionBudget, a cordoned node, a maintenance window, or a
 // wrong image. Pure.
+import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { reachableAnswerOf, isOnCordonedNode, isVoter, leaderOf } from '../../assess/members.ts';
-import { isOutdated, needsNewPod } from '../../assess/outdated.ts';
+import { isBehindSpec, isOutdated, needsNewPod } from '../../assess/outdated.ts';
 import { isResizable } from '../../assess/rollout/resize.ts';
-import { areSidecarsProven } from '../../assess/sidecars.ts';
+import { formatRestartRequester, isRestartRequested } from '../../assess/rollout/restart.ts';
+import { needsCorrection } from '../../assess/rollout/unserved.ts';
 import { awaitsNewPod } from '../../assess/storage/volumes.ts';
+import { versionWithoutQuorum } from '../../assess/versions/rollback.ts';
+import { nextVersionOf } from '../../assess/versions/upgrade-path.ts';
 import { windowClosedNow, type WindowInputs } from '../../assess/wanted.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { EndPod } from '../../steps/member.ts';
+import { latchStep } from '../../steps/claim.ts';
+import { stepsToUpdate, type EndPod } from '../../steps/member.ts';
 import { deletePod, evictPod } from '../../steps/pod.ts';
+import type { Step } from '../../steps/step.ts';
 import { kubectl } from '../shared/commands.ts';
 import { stalled, wait, waitUntil, type Held, type RuleVerdict } from '../shared/rule.ts';
 import { versionAllowedNow } from '../versions/version-gate.ts';
@@ -18,18 +24,44 @@ import { versionAllowedNow } from '../versions/version-gate.ts';
 /** The outdated voter that a rollout updates next. The leader is last. */
 export function nextToUpdate(o: Observed): ObservedMember | undefined {
   const leader = leaderOf(o);
-  // First a member whose sidecar possibly fails: clients need the others, and it shows whether the new spec works.
-  // Then a member that the budget has counted: for two minutes, Kubernetes allows no other one.
+  // First a member that the budget has counted: for two minutes, Kubernetes allows no other one.
   // Then a member whose file system grows with its new Pod: the next volume waits for that.
   // Resizes are last: the kubelet can still apply a lower limit that the operator has given up.
   const turnOf = (each: ObservedMember) =>
-    32 * Number(areSidecarsProven(o, each)) +
     16 * Number(isResizable(o, each)) +
     Number(each === leader) -
     4 * Number(isOnlyDisruptedPod(o, each)) -
     2 * Number(awaitsNewPod(each)) +
     4 * Number(isRestartBlockedByCordon(o, each));
   return o.members.filter((m) => isVoter(m) && isOutdated(o, m)).sort((a, b) => turnOf(a) - turnOf(b))[0];
+}
+
+/**
+ * The end of the status sentence on why a member restarts: for a new spec or etcd version, on request, or to
+ * defragment.
+ */
+export const describeRestartPurpose = (o: Observed, m: ObservedMember): string => {
+  if (!isBehindSpec(o, m))
+    return isRestartRequested(o, m) ? `as ${formatRestartRequester(o)}` : 'to defragment its database';
+  const version = nextVersionOf(o, m);
+  return version === m.latch.version ? 'with the new spec' : `with etcd ${version ?? ''}`;
+};
+
+// A member that fails gets the spec out of turn, also without a quorum.
+
+export const versionOfCorrection = (o: Observed, m: ObservedMember): string | undefined =>
+  versionWithoutQuorum(o, m) ?? versionAllowedNow(o, m);
+
+export const correctionSteps = (o: Observed, m: ObservedMember, version: string, end: EndPod): Step[] => [
+  ...latchRollback(o, m, version),
+  ...stepsToUpdate(o, m, version, end),
+];
+
+/** The step that records a rollback to an older minor, so that it can be undone. */
+function latchRollback(o: Observed, m: ObservedMember, version: string): Step[] {
+  const { version: own = version, rolledBackFrom } = m.latch;
+  const isNew = !o.membership.known && isMinorAbove(own, version) && rolledBackFrom !== own;
+  return isNew ? latchStep(m, { rolledBackFrom: own }) : [];
 }
 
 // Whether the PodDisruptionBudget allows the restart of a member that works, and how its Pod ends.
@@ -64,14 +96,13 @@ const disruptedPodNames = ({ budget }: Observed): readonly string[] => Object.ke
 const isOnlyDisruptedPod = (o: Observed, m: ObservedMember): boolean => disruptedPodNames(o).join() === m.name;
 
 /**
- * Whether no other tool can evict a Pod while this one is deleted. Also if failing sidecars keep the budget below its
+ * Whether no other tool can evict a Pod while this one is deleted. Also if Pods that are not Ready keep the budget below its
  * minimum: it would never allow the restart that repairs them.
  */
 function isDeletable(o: Observed, m: ObservedMember): boolean {
   const { currentHealthy = 0, desiredHealthy = 0 } = o.budget?.status ?? {};
-  const isUnreadyForSidecar = m.pod?.ready === false && !areSidecarsProven(o, m);
   const isBelowMinimum = currentHealthy < desiredHealthy && disruptedPodNames(o).length === 0;
-  return isOnlyDisruptedPod(o, m) || (isUnreadyForSidecar && isBelowMinimum);
+  return isOnlyDisruptedPod(o, m) || (isBelowMinimum && needsCorrection(o, m));
 }
 
 /**

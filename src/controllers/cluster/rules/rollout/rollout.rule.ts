@@ -5,8 +5,8 @@
 //
 // A rollout waits for the first of these:
 // 1. An earlier rule that acts, pauses the cluster, or lacks one of the needs of this rule (plan.ts).
-// 2. `rollout.paused`, members that join or leave, or a voter that is not well, is not compared or has failed with the
-//    new spec (below).
+// 2. `rollout.paused`, members that join or leave, or a voter that is not well, or is not compared (below), or has
+//    failed with the new spec (failed-change.ts).
 // 3. A maintenance window (membership/restart.ts).
 // 4. The steps before another version, the check of images, and the snapshot before (versions/version-gate.ts,
 //    versions/images.ts).
@@ -15,6 +15,7 @@
 //    (membership/leader-transfer.ts).
 // 7. A dry run of the new Pod (steps/member.ts), and the withdrawal from the client Service (membership/withdrawal.ts).
 //
+// A voter that gets no clients does not wait for its turn (correction.rule.ts).
 // A resize waits only for 1 and for `rollout.paused`, unless it lowers the memory limit (resize.ts).
 //
 // Why it evicts, and does not wait for Ready: docs/decisions/0007-how-a-change-reaches-the-members.md
@@ -23,8 +24,6 @@ import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { lacksAdvertisedNodePort } from '../network/client-service.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
-import { detailedMemberProblem } from '../../assess/diagnosis/messages.ts';
-import { hasProcess } from '../../assess/diagnosis/server.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import {
   caughtUpLagEntries,
@@ -32,7 +31,6 @@ import {
   healthyVoters,
   isHealthy,
   isLearner,
-  isOnDeadNode,
   isVoter,
   lagOf,
   formatMemberNames,
@@ -41,20 +39,18 @@ import {
 import { newMembers } from '../../assess/new-members.ts';
 import { isBehindSpec, isOutdated, needsNewPod } from '../../assess/outdated.ts';
 import { isResizable, resizeImpossibleReason } from '../../assess/rollout/resize.ts';
-import { isRestartRequested, formatRestartRequester, formatRestartReason } from '../../assess/rollout/restart.ts';
-import { areSidecarsProven, describeUnprovenSidecar } from '../../assess/sidecars.ts';
+import { formatRestartReason } from '../../assess/rollout/restart.ts';
+import { areSidecarsProven } from '../../assess/sidecars.ts';
 import { isStartAwaited } from '../../assess/integrity/starts.ts';
-import { formatChangedFields, trialOf } from '../../assess/rollout/trial.ts';
+import { isSpecProven, trialOf } from '../../assess/rollout/trial.ts';
 import { downgradeTo, nextVersionOf } from '../../assess/versions/upgrade-path.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { hasTimerLasted, timer } from '../../observed/timers.ts';
 import { stepsToUpdate, type EndPod, dryRunNextPod } from '../../steps/member.ts';
-import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { transferLeadershipBefore } from '../membership/leader-transfer.ts';
-import { isReplacedForSpec, leavingMembers, departureOf } from '../membership/leaving.ts';
+import { isReplacedForSpec, leavingMembers } from '../membership/leaving.ts';
 import {
   waitForBudget,
   endPodWithinBudget,
@@ -62,14 +58,15 @@ import {
   waitForMaintenanceWindow,
   waitForUncordon,
   diagnoseWrongImage,
+  describeRestartPurpose,
   describeVersionMismatch,
 } from '../membership/restart.ts';
 import { isWithdrawnToStop, withdrawBeforeStop } from '../membership/withdrawal.ts';
-import { replaceFaultyMemberAdvice } from '../outages/disk-faults.ts';
 import { podStartAdvice } from '../outages/pod-start.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
 import { imageGate, formatImageTrial } from '../versions/images.ts';
 import { renewSnapshotBeforeWindow, snapshotGate, versionAllowedNow, versionGate } from '../versions/version-gate.ts';
+import { describeOldMembers, formatUnreadyMembers, revertAdvice, stallOnFailedChange } from './failed-change.ts';
 import { finishResize, startSafeResize, startDisruptiveResize } from './resize.ts';
 
 export const rolloutRule: Rule = {
@@ -77,6 +74,8 @@ export const rolloutRule: Rule = {
   does: 'Brings members to the spec and version, one at a time, the leader last.',
   avoids: 'A wrong change, or one restart too many, costs quorum.',
   decide(o) {
+    const failed = stallOnFailedChange(o);
+    if (failed !== undefined) return failed;
     const voters = o.members.filter(isVoter);
     const behind = voters.filter((m) => isOutdated(o, m));
     if (behind.length === 0) return waitForLastRestart(o, voters);
@@ -106,14 +105,8 @@ function stallOnFailedTrial(o: Observed, behind: readonly ObservedMember[]): Rul
   const trial = trialOf(o);
   if (trial === undefined || o.members.some((m) => isVoter(m) && m.name === trial.member)) return undefined;
   const message = `The new spec did not work: ${trial.member} did not start with it, and was replaced.`;
-  return stalled('RolloutStalled', message, revertSpecAdvice(o, behind));
+  return stalled('RolloutStalled', message, { next: describeOldMembers(behind), action: revertAdvice(o) });
 }
-
-/** The status texts of a stalled rollout: which members keep the old spec, and which fields to fix or revert. */
-const revertSpecAdvice = (o: Observed, behind: readonly ObservedMember[]) => ({
-  next: `${formatMemberNames(behind)} ${behind.length === 1 ? 'keeps' : 'keep'} running with the old spec.`,
-  action: `Fix or revert ${formatChangedFields(o)}. The rollout then continues.`,
-});
 
 function describeRestartCause(o: Observed, members: readonly ObservedMember[]): string {
   if (!members.some((m) => isBehindSpec(o, m))) return formatRestartReason(o, members);
@@ -161,23 +154,9 @@ function waitForLastRestart(o: Observed, voters: readonly ObservedMember[]): Rul
     return stalled('RolloutStalled', `${why} ${formatUnreadyMembers(o, wrong)}.`, { action });
   }
   const last = voters.filter((m) => m.pod?.changing === true || diagnose(o, m).change.restart === 'underWay');
-  if (last.length === 0) return stallOnOverdueStart(o, voters);
+  if (last.length === 0) return undefined;
   const message = `All members have the new spec. The rollout waits for ${formatUnreadyMembers(o, last)}.`;
   return wait('RollingOut', message, withoutUndefined({ action: podStartAdvice(o, last) }));
-}
-
-/** Stalls if the new Pod of a member that stays has waited for Kubernetes for minutes, without progress. */
-function stallOnOverdueStart(o: Observed, voters: readonly ObservedMember[]): RuleVerdict | undefined {
-  const overdue = voters.filter((m) => {
-    const { server, change } = diagnose(o, m);
-    return change.restart !== 'none' && server.state === 'waiting' && server.isOverdue && !departureOf(o, m);
-  });
-  if (overdue.length === 0) return undefined;
-  const action = replaceFaultyMemberAdvice(o, overdue) ?? podStartAdvice(o, overdue);
-  return stalled('RolloutStalled', `The rollout has stopped at ${formatUnreadyMembers(o, overdue)}.`, {
-    next: 'It continues when the Pod starts.',
-    ...withoutUndefined({ action }),
-  });
 }
 
 /**
@@ -199,16 +178,6 @@ function waitForMembershipChanges(o: Observed, behind: readonly ObservedMember[]
 function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const unready = o.members.filter((m) => isVoter(m) && !isReadyForNextRestart(o, m));
   if (unready.length === 0) return undefined;
-  const stuck = unready.filter((m) => {
-    const { server, change } = diagnose(o, m);
-    const hasFailed = change.hasFailedToStart && server.state !== 'waiting';
-    return !isOutdated(o, m) && (hasFailed || describeVersionMismatch(o, m) !== undefined);
-  });
-  if (stuck.length > 0)
-    return stalled('RolloutStalled', `The rollout has stopped at ${formatUnreadyMembers(o, stuck)}.`, {
-      ...revertSpecAdvice(o, behind),
-      ...withoutUndefined({ action: replaceFaultyMemberAdvice(o, stuck) }),
-    });
   // The EtcdOperation reports how many members have restarted for it.
   const all = voterCount(o);
   const progress = behind.some((m) => isBehindSpec(o, m))
@@ -217,38 +186,14 @@ function waitForVoters(o: Observed, behind: readonly ObservedMember[]): RuleVerd
   const message = `${progress}The next restart waits for ${formatUnreadyMembers(o, unready)}.`;
   const isUnderWay = unready.every((m) => isHealthy(m) || diagnose(o, m).change.restart === 'underWay');
   const details = withoutUndefined({ next: formatImageTrial(o, behind), action: podStartAdvice(o, unready) });
-  return (
-    stallOnOverdueStart(o, unready) ??
-    restartUnhealthyFirst(o, unready) ??
-    wait(isUnderWay ? 'RollingOut' : 'WaitingForVoters', message, details)
-  );
+  return wait(isUnderWay ? 'RollingOut' : 'WaitingForVoters', message, details);
 }
 
-/**
- * Ready containers are enough: with the open gate, the kubelet reports the Pod as Ready a second later. An outdated
- * member whose sidecars are not proven holds nobody back: it is the next to restart.
- */
+/** Ready containers are enough: with the open gate, the kubelet reports the Pod as Ready a second later. */
 const isReadyForNextRestart = (o: Observed, m: ObservedMember): boolean =>
   isServingAndCaughtUp(o, m) &&
   (diagnose(o, m).server.passesProbes === true || canSkipReadyWait(o, m)) &&
-  (areSidecarsProven(o, m) || isOutdated(o, m));
-
-/** The names of the members, with the cause if there is only one. For several, `status.members` has the causes. */
-function formatUnreadyMembers(o: Observed, members: readonly ObservedMember[]): string {
-  const [first] = members;
-  return first === undefined || members.length > 1
-    ? formatMemberNames(members)
-    : `${first.name}: ${describeUnreadiness(o, first)}`;
-}
-
-function describeUnreadiness(o: Observed, m: ObservedMember): string {
-  const wrongVersion = describeVersionMismatch(o, m);
-  if (wrongVersion !== undefined || !isHealthy(m)) return wrongVersion ?? detailedMemberProblem(o, m);
-  if (m.pod?.changing === true) return 'it is about to restart';
-  return isStartAwaited(o, m)
-    ? 'its data is not compared yet'
-    : (describeUnprovenSidecar(o, m) ?? 'it is not ready yet');
-}
+  areSidecarsProven(o, m);
 
 /**
  * Whether the member is healthy, in quorum, compared, caught up and on the right version, as etcd reports it. The
@@ -265,8 +210,8 @@ const isServingAndCaughtUp = (o: Observed, m: ObservedMember): boolean =>
 
 /**
  * Whether the rollout may go on before this updated member's Pod is Ready. A kubelet reports Ready a second or two
- * after etcd answers. The operator does not wait for that if clients still reach another member. But the first member
- * with the new spec must prove that the kubelet will report it as Ready.
+ * after etcd answers. The operator does not wait for that if clients still reach another member. But after the first
+ * member with the new spec, only the withdrawal of the next one begins early.
  */
 function canSkipReadyWait(o: Observed, m: ObservedMember): boolean {
   const others = o.members.filter((other) => isVoter(other) && other !== m);
@@ -281,28 +226,6 @@ function canSkipReadyWait(o: Observed, m: ObservedMember): boolean {
   );
 }
 
-/** Updates the only unhealthy member first: it loses nothing by a restart, and the new spec perhaps repairs it. */
-function restartUnhealthyFirst(o: Observed, unready: readonly ObservedMember[]): RuleVerdict | undefined {
-  const [m] = unready.filter((each) => isOutdated(o, each) && isWorthRestartingFirst(o, each));
-  const failing = unready.filter((each) => !(isHealthy(each) && isStartAwaited(o, each)));
-  if (m === undefined || failing.length > 1 || trialOf(o) !== undefined) return undefined;
-  const why = diagnose(o, m).health.state === 'unhealthy' ? 'it does not serve clients' : 'it is down';
-  const message = `The operator restarts ${m.name} first ${describeRestartPurpose(o, m)}, because ${why}.`;
-  return actIfAny('RestartingMember', message, memberUpdateSteps(o, m, deletePod)) ?? snapshotGate(o);
-}
-
-/**
- * Whether the member has been unhealthy or down for 30 s, and a restart can reach it. One that is down must need a new
- * Pod, on a live node: that is created at once, and its age then shows that the member was down before.
- */
-function isWorthRestartingFirst(o: Observed, m: ObservedMember): boolean {
-  if (m.answer.reachable) return hasTimerLasted(o, timer('unwell', m), unhealthyBeforeRestartMs);
-  const { server, replacement } = diagnose(o, m);
-  if (replacement.state !== 'down' || replacement.forMs < unhealthyBeforeRestartMs || isOnDeadNode(o, m)) return false;
-  const version = versionAllowedNow(o, m);
-  return server.state !== 'absent' && !hasProcess(server) && version !== undefined && needsNewPod(o, m, version);
-}
-
 /**
  * The steps that update the member. None while it has to wait for its next version, and none if a new Pod would lose
  * data in memory: another member replaces this one.
@@ -312,9 +235,6 @@ function memberUpdateSteps(o: Observed, m: ObservedMember, end: EndPod): readonl
   if (version === undefined || nextVersionOf(o, m) !== version) return [];
   return isInMemory(o, m) && needsNewPod(o, m, version) ? [] : stepsToUpdate(o, m, version, end);
 }
-
-/** How long a member must be unhealthy before the rollout restarts it out of order. */
-const unhealthyBeforeRestartMs = 30_000;
 
 /** Chooses the next member, and updates it if the others keep a connected quorum. */
 function updateNextMember(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
@@ -345,17 +265,6 @@ const resizeOrRestart = (o: Observed, m: ObservedMember, behind: readonly Observ
       transferLeadershipBefore(o, m, 'is restarted') ??
       restartNow(o, m, behind));
 
-/**
- * The end of the status sentence on why a member restarts: for a new spec or etcd version, on request, or to
- * defragment.
- */
-const describeRestartPurpose = (o: Observed, m: ObservedMember): string => {
-  if (!isBehindSpec(o, m))
-    return isRestartRequested(o, m) ? `as ${formatRestartRequester(o)}` : 'to defragment its database';
-  const version = nextVersionOf(o, m);
-  return version === m.latch.version ? 'with the new spec' : `with etcd ${version ?? ''}`;
-};
-
 /** The act that restarts the next member of a rollout, after all gates have passed. */
 function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const nth = `${String(voterCount(o) - behind.length + 1)} of ${String(voterCount(o))}`;
@@ -369,6 +278,14 @@ function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMem
   );
   return (
     withdrawBeforeStop(o, [m], 'restart', [...dryRun, ...eviction]) ??
+    waitForCanary(o) ??
     actIfAny('RestartingMember', message, [...dryRun, ...steps], withoutUndefined({ next: formatImageTrial(o, [m]) }))
   );
+}
+
+/** Holds back the second restart until the kubelet reports the canary as ready. The withdrawal can overlap with that. */
+function waitForCanary(o: Observed): RuleVerdict | undefined {
+  const updated = o.members.filter((m) => isVoter(m) && !isOutdated(o, m));
+  if (updated.length === 0 || isSpecProven(o)) return undefined;
+  return wait('RollingOut', `The next restart waits for ${formatUnreadyMembers(o, updated)}.`);
 }

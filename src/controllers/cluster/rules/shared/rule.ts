@@ -50,6 +50,8 @@ export interface Held extends VerdictMessages {
   readonly until?: number;
   /** The spec asks for this state. */
   readonly settles?: true;
+  /** Other stalls are probably effects of this one, so it is the plan also if an earlier rule stalls. */
+  readonly namesCause?: true;
 }
 
 /** The steps of a verdict or of a plan. None, unless it acts. */

@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { ClusterMemory } from '../../../../../src/controllers/cluster/memory.ts';
 import type { KubeReads } from '../../../../../src/controllers/cluster/observe/kube.ts';
 import { runningTimers } from '../../../../../src/controllers/cluster/assess/running-timers.ts';
+import { isTimerOfKind } from '../../../../../src/controllers/cluster/observed/timers.ts';
 import { KubeError } from '../../../../../src/errors.ts';
 import {
   connectedTo,
@@ -59,7 +60,8 @@ describe('what is timed', () => {
     ['does not run', [published(), exited('it crashed'), unreachable()], ['stuck b1']],
   ])('of a learner that %s', (_, modifiers, timers) => {
     const given = members(member('a', voter()), member('b', learner(), ...modifiers));
-    expect(runningTimers(observed(given)).toSorted()).toEqual(timers);
+    const own = runningTimers(observed(given)).filter((name) => !isTimerOfKind(name, 'unserved'));
+    expect(own.toSorted()).toEqual(timers);
   });
 
   test('is whom the leader takes for disconnected, of those that are healthy', () => {

@@ -84,7 +84,7 @@ testRuleTable(alarmsRule, {
     expected: {
       kind: 'stalled',
       reason: 'UnknownAlarm',
-      holds: ['learners', 'scale', 'rollout', 'faults', 'defragmentation', 'rebalance'],
+      holds: ['learners', 'scale', 'correction', 'rollout', 'faults', 'defragmentation', 'rebalance'],
     },
     commands: ['kubectl -n prod exec svc/shop-client -- etcdctl alarm list', 'etcdctl alarm disarm'],
   },

@@ -64,6 +64,7 @@ const needsMembers = [
   'images',
   'growth',
   'storage',
+  'correction',
   'rollout',
   'authentication',
   'check',

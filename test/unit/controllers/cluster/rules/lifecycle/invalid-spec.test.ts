@@ -16,6 +16,7 @@ const expected = {
     'images',
     'growth',
     'storage',
+    'correction',
     'rollout',
     'authentication',
     'faults',

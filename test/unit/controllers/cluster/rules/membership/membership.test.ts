@@ -31,6 +31,7 @@ const needsOneList = [
   'learners',
   'scale',
   'leftovers',
+  'correction',
   'rollout',
   'authentication',
   'faults',

@@ -11,6 +11,7 @@ import { clusterStatusOf } from '../../../../../../src/controllers/cluster/repor
 import { podsRule } from '../../../../../../src/controllers/cluster/rules/lifecycle/pods.rule.ts';
 import { healthRule } from '../../../../../../src/controllers/cluster/rules/membership/health.rule.ts';
 import { quorumRule } from '../../../../../../src/controllers/cluster/rules/outages/quorum.rule.ts';
+import { correctionRule } from '../../../../../../src/controllers/cluster/rules/rollout/correction.rule.ts';
 import { rolloutRule } from '../../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
 import { rfc3339 } from '../../../../../../src/values/time.ts';
 import { connectedTo, nodeIs } from '../../../../../support/builders/leaving-members.ts';
@@ -146,11 +147,13 @@ const besideQuorum = (c: ObservedMember) =>
   members(outdatedVoter('a', connectedTo('b')), outdatedVoter('b', connectedTo('a')), c);
 
 describe('with a quorum, a member that runs briefly between kills', () => {
-  testRuleTable(rolloutRule, {
+  testRuleTable(correctionRule, {
     'gets the edit first': {
       given: observed(besideQuorum(outdatedVoter('c', crashed('starts'))), timed({ 'down c1': now - 30_000 })),
       expected: { ...recreates('c'), reason: 'RestartingMember' },
     },
+  });
+  testRuleTable(rolloutRule, {
     'stalls the rollout if it is the canary': {
       given: observed(besideQuorum(upToDate('c', crashed('starts'))), timed({ 'unstarted shop-ccccc': now - 30_000 })),
       expected: { kind: 'stalled', reason: 'RolloutStalled', holds: [] },

@@ -38,7 +38,7 @@ testRuleTable(downgradeRule, {
     expected: {
       kind: 'stalled',
       reason: 'ForeignDowngrade',
-      holds: ['departures', 'learners', 'scale', 'rollout', 'faults', 'rebalance'],
+      holds: ['departures', 'learners', 'scale', 'correction', 'rollout', 'faults', 'rebalance'],
     },
     mentions: ['3.6'],
     commands: ['kubectl -n prod exec svc/shop-client -- etcdctl downgrade cancel'],
@@ -87,7 +87,7 @@ testRuleTable(downgradeRule, {
     expected: {
       kind: 'stalled',
       reason: 'ForeignDowngrade',
-      holds: ['departures', 'learners', 'scale', 'rollout', 'faults', 'rebalance'],
+      holds: ['departures', 'learners', 'scale', 'correction', 'rollout', 'faults', 'rebalance'],
     },
   },
 });

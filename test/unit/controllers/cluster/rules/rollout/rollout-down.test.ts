@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../../../../../src/controllers/cluster/observed/observed.ts';
 import { departureOf } from '../../../../../../src/controllers/cluster/rules/membership/leaving.ts';
+import { correctionRule } from '../../../../../../src/controllers/cluster/rules/rollout/correction.rule.ts';
 import { rolloutRule } from '../../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
 import { connectedTo, downFor, nodeIs } from '../../../../../support/builders/leaving-members.ts';
 import {
@@ -13,7 +14,6 @@ import {
   observed,
   pending,
   pod,
-  unreachable,
   voter,
   withSpec,
   type MemberModifier,
@@ -33,7 +33,7 @@ const withC = (...c: readonly MemberModifier[]): Modifier =>
   );
 const first = { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] } as const;
 
-testRuleTable(rolloutRule, {
+testRuleTable(correctionRule, {
   'a member that is down restarts first': { given: observed(withC(), downFor('c', 30_000)), expected: first },
   'a member without a node restarts first': {
     given: observed(withC(pending('Unschedulable: 3 Insufficient memory')), downFor('c', 30_000)),
@@ -43,35 +43,21 @@ testRuleTable(rolloutRule, {
     given: observed(withC(), downFor('c', 30_000), windowOpensAt2am),
     expected: first,
   },
+  'no correction for a member that is down only briefly': { given: observed(withC(), downFor('c', 29_999)) },
+  'nor on a dead node': { given: observed(withC(), downFor('c', 30_000), nodeIs('c', { ready: false })) },
+});
+
+testRuleTable(rolloutRule, {
   'no early restart for a member that is down only briefly': {
     given: observed(withC(), downFor('c', 29_999)),
     expected: waitVerdict('WaitingForVoters'),
     names: ['shop-ccccc'],
     mentions: ['etcd ended with code 137', 'OOMKilled'],
   },
-  'no early restart while the container runs': {
-    given: observed(
-      withC(pod({ container: { state: 'running', message: '' }, containersReady: false }), unreachable()),
-      downFor('c', 30_000),
-    ),
-    expected: waitVerdict('WaitingForVoters'),
-    mentions: ['no answer within 3 s'],
-  },
   'no early restart on a dead node, where the Pod could not end': {
     given: observed(withC(), downFor('c', 30_000), nodeIs('c', { ready: false })),
     expected: waitVerdict('WaitingForVoters'),
     printed: true,
-  },
-  'no early restart while another member is connected to it': {
-    given: observed(
-      members(
-        member('a', voter(), connectedTo('b', 'c'), outdatedPod),
-        member('b', voter(), connectedTo('a'), outdatedPod),
-        member('c', voter(), outdatedPod, down(killed)),
-      ),
-      downFor('c', 30_000),
-    ),
-    expected: waitVerdict('WaitingForVoters'),
   },
   'no early restart while the rollout is paused': {
     given: observed(withC(), downFor('c', 30_000), withSpec({ rollout: { paused: true } })),

@@ -43,10 +43,10 @@ testRuleTable(rolloutRule, {
     names: ['shop-aaaaa'],
     commands: ['kubectl uncordon node-a'],
   },
-  'the first member with the new spec answers at the port of the probes, so the next one restarts': {
+  'the next member does not stop before the kubelet reports the first one as ready': {
     given: observed(members(outdatedVoter('b'), upToDate('a', notReady), outdatedVoter('c')), budget()),
-    expected: { ...restartVerdict('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
-    mentions: ['2 of 3'],
+    expected: waitsForFirst,
+    names: ['shop-aaaaa'],
   },
   'without an answer there, its probes must succeed': {
     given: observed(

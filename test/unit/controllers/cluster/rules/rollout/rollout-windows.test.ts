@@ -1,6 +1,6 @@
 // Changes wait for a maintenance window before each member. Repairs do not wait.
 import { rolloutRule } from '../../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
-import { connectedTo, timerRunningFor } from '../../../../../support/builders/leaving-members.ts';
+import { connectedTo } from '../../../../../support/builders/leaving-members.ts';
 import {
   awaitingTicket,
   latched,
@@ -63,18 +63,6 @@ testRuleTable(rolloutRule, {
   'members restart while a window is open': {
     given: observed(withWindow('0 0 * * *'), allOutdated),
     expected: restartVerdict('shop-bbbbb'),
-  },
-  'a member that does not work restarts at once': {
-    given: observed(
-      windowOpensAt2am,
-      members(
-        outdatedVoter('a'),
-        outdatedVoter('b'),
-        outdatedVoter('c', running({ linearizable: false, linearizableError: 'it hangs' })),
-      ),
-      timerRunningFor('unwell c1', 30_000),
-    ),
-    expected: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] },
   },
   'a window that never opens': {
     given: observed(withWindow('0 0 30 2 *'), allOutdated),

@@ -211,17 +211,6 @@ testRuleTable(rolloutRule, {
     names: ['shop-bbbbb'],
     mentions: ['2 of 3', 'etcd ended with code 1'],
   },
-  'a member that does not work restarts first: perhaps the new spec repairs it': {
-    given: observed(
-      members(
-        outdatedVoter('a'),
-        outdatedVoter('b'),
-        outdatedVoter('c', running({ linearizable: false, linearizableError: 'it hangs' })),
-      ),
-      timerRunningFor('unwell c1', 30_000),
-    ),
-    expected: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] },
-  },
   'no early restart during an election': {
     given: observed(
       members(

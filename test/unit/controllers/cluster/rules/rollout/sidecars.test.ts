@@ -10,16 +10,7 @@ import { rolloutRule } from '../../../../../../src/controllers/cluster/rules/rol
 import { unreadyRule } from '../../../../../../src/controllers/cluster/rules/membership/unready.rule.ts';
 import type { EtcdClusterSpec } from '../../../../../../src/crd/schema/etcdcluster.ts';
 import { connectedTo } from '../../../../../support/builders/leaving-members.ts';
-import {
-  member,
-  members,
-  now,
-  observed,
-  pod,
-  voter,
-  withSpec,
-  type Modifier,
-} from '../../../../../support/builders/observed.ts';
+import { member, members, now, observed, pod, voter, withSpec } from '../../../../../support/builders/observed.ts';
 import {
   outdatedPod,
   outdatedVoter,
@@ -36,12 +27,6 @@ const runningFor = (seconds: number, more = {}) =>
 const crashing = pod({ ready: false, sidecars: [{ name: 'logs', problem }] });
 const pulling = (seconds: number) =>
   pod({ createdAt: now - seconds * 1000, sidecars: [{ name: 'logs', problem: 'i/o timeout', timedOut: true }] });
-const budgetCounts =
-  (currentHealthy: number): Modifier =>
-  (o) => ({
-    ...o,
-    budget: { ...o.budget, status: { currentHealthy, desiredHealthy: 2, expectedPods: 3, disruptionsAllowed: 0 } },
-  });
 const withFirst = (first: ReturnType<typeof pod>) =>
   observed(members(outdatedVoter('a'), upToDate('b', first), outdatedVoter('c')));
 const failing = { kind: 'stalled', reason: 'SidecarFailing', holds: [] } as const;
@@ -77,14 +62,6 @@ describe('a rollout', () =>
     'continues when the sidecar has run for a while': {
       given: withFirst(runningFor(15)),
       expected: restartVerdict('shop-ccccc'),
-    },
-    'gives a corrected spec first to the member whose sidecar fails': {
-      given: observed(members(outdatedVoter('a'), outdatedVoter('b'), outdatedVoter('c', crashing)), budgetCounts(2)),
-      expected: restartVerdict('shop-ccccc'),
-    },
-    'repairs sidecars that fail everywhere, although the budget allows no eviction': {
-      given: observed(members(...['a', 'b', 'c'].map((short) => outdatedVoter(short, crashing))), budgetCounts(0)),
-      expected: { ...restartVerdict('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'DeletePod shop-bbbbb'] },
     },
   }));
 

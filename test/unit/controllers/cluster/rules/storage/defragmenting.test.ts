@@ -33,6 +33,7 @@ testRuleTable(defragmentingRule, {
         'departures',
         'learners',
         'scale',
+        'correction',
         'rollout',
         'faults',
         'defragmentation',

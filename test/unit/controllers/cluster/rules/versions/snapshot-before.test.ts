@@ -1,6 +1,7 @@
 // The snapshot before a change of the version: when the operator takes it, what it waits for, and how a person
 // continues without.
 import type { VersionSnapshot } from '../../../../../../src/controllers/cluster/observed/snapshots.ts';
+import { correctionRule } from '../../../../../../src/controllers/cluster/rules/rollout/correction.rule.ts';
 import { rolloutRule } from '../../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
 import type { Destination } from '../../../../../../src/crd/schema/destination.ts';
 import {
@@ -123,6 +124,9 @@ testRuleTable(rolloutRule, {
     ),
     expected: restarts,
   },
+});
+
+testRuleTable(correctionRule, {
   'a member does not work, and perhaps the new version repairs it': {
     given: observed(
       members(

@@ -1,0 +1,192 @@
+// A voter that gets no clients, and whose Pod differs from the spec, restarts next: the spec can be the cure. It waits
+// for no maintenance window, and not for its own recovery, whatever keeps the clients away.
+//
+// That includes first members that never had a quorum. The operator cannot know that they had none, and need not: each
+// keeps its volume and its ticket, so etcd continues with its log and its votes, as after any restart. A new Pod in
+// memory would start empty under the same ID, so there a person decides.
+import { quorumSize } from '../../../../etcd/quorum.ts';
+import { disconnectedWithout } from '../../assess/connections.ts';
+import { dataLossReason, mayHavePod } from '../../assess/data.ts';
+import { diagnose } from '../../assess/diagnosis/diagnose.ts';
+import { hasProcess } from '../../assess/diagnosis/server.ts';
+import { latchedClusterID } from '../../assess/identity.ts';
+import { isInMemory } from '../../assess/medium.ts';
+import {
+  awaitsLeader,
+  formatMemberNames,
+  isHealthy,
+  isLearner,
+  isOnDeadNode,
+  leaderOf,
+  reachableAnswerOf,
+  voterCount,
+} from '../../assess/members.ts';
+import { differsFromSpecAt, isOutdated, needsNewPod } from '../../assess/outdated.ts';
+import { resizeOf } from '../../assess/rollout/resize.ts';
+import { isRestartDue } from '../../assess/rollout/restart.ts';
+import { followsSpec, isSpecEdited, isSpecProven } from '../../assess/rollout/trial.ts';
+import { hasComeToServe, isStartOverdue, needsCorrection } from '../../assess/rollout/unserved.ts';
+import { wantedSize } from '../../assess/wanted.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { latchStep } from '../../steps/claim.ts';
+import { dryRunNextPod } from '../../steps/member.ts';
+import { deletePod } from '../../steps/pod.ts';
+import type { Step } from '../../steps/step.ts';
+import { transferLeadershipBefore } from '../membership/leader-transfer.ts';
+import { departureOf } from '../membership/leaving.ts';
+import {
+  correctionSteps,
+  describeRestartPurpose,
+  endPodWithinBudget,
+  versionOfCorrection,
+  waitForBudget,
+  waitForUncordon,
+} from '../membership/restart.ts';
+import { lacksAdvertisedNodePort } from '../network/client-service.ts';
+import { clusterResourceRef, createOperationCommand, kubectl, patchSpecCommand } from '../shared/commands.ts';
+import { actIfAny, stalled, type Held, type Rule, type RuleVerdict } from '../shared/rule.ts';
+import { imageCheckBlocker, imageGate } from '../versions/images.ts';
+import { snapshotGate, versionGate } from '../versions/version-gate.ts';
+import { votersOrFirstMembers, withPrecedence } from './failed-change.ts';
+
+export const correctionRule: Rule = {
+  name: 'correction',
+  does: 'Gives the spec first to a voter that gets no clients, also outside maintenance windows and without quorum.',
+  avoids: 'A revert never arrives, because the rollout waits for the member that needs it.',
+  decide(o) {
+    const due = votersOrFirstMembers(o).filter((m) => needsCorrection(o, m) && isCorrectable(o, m));
+    if (due.length === 0 || lacksAdvertisedNodePort(o)) return undefined;
+    if (o.cluster.spec.rollout.paused) return withPrecedence(o, due, stallWhilePaused(o, due));
+    const turnOf = (m: ObservedMember) => Number(isHealthy(m)) + Number(m === leaderOf(o));
+    const next = due.toSorted((a, b) => turnOf(a) - turnOf(b)).filter((m) => !waitsForAnother(o, m));
+    const spared = next.find((m) => !losesData(o, m) && canSpare(o, m));
+    if (spared !== undefined) return restart(o, spared);
+    const inMemory = next.find((m) => losesData(o, m));
+    return inMemory && stallOnDataInMemory(o, inMemory);
+  },
+};
+
+/** Whether a restart is the way to the spec. A PVC that is being deleted would end with the Pod. */
+function isCorrectable(o: Observed, m: ObservedMember): boolean {
+  if (!followsSpec(o, m.name) || dataLossReason(o, m) !== undefined) return false;
+  if (!isInMemory(o, m) && (!mayHavePod(o, m) || departureOf(o, m) !== undefined)) return false;
+  // The rule `rollout` resizes a running Pod at once, unless that lowers its memory.
+  const resize = resizeOf(o, m);
+  return resize === undefined || resize.state === 'Impossible' || resize.lowersMemory;
+}
+
+const describeUnserved = (members: readonly ObservedMember[]): string =>
+  `Clients cannot use ${formatMemberNames(members)}, which ${members.length === 1 ? 'lacks' : 'lack'} the current spec`;
+
+const stallWhilePaused = (o: Observed, due: readonly ObservedMember[]): Held =>
+  stalled('RolloutStalled', `${describeUnserved(due)}. No member restarts, because the rollout is paused.`, {
+    action: `Set \`spec.rollout.paused\` to false: ${patchSpecCommand(o, { rollout: { paused: false } })}.`,
+  });
+
+/** One at a time: whether another voter restarts, or has failed as the canary of the same spec. */
+function waitsForAnother(o: Observed, m: ObservedMember): boolean {
+  const isUntested = (isSpecEdited(o) || o.cluster.status?.lastSettings === undefined) && !isSpecProven(o);
+  return votersOrFirstMembers(o).some((other) => {
+    if (other === m || isOnDeadNode(o, other)) return false;
+    const { server } = diagnose(o, other);
+    if (server.state === 'absent') return mayHavePod(o, other);
+    if (server.state === 'terminating') return true;
+    return !isOutdated(o, other) && !isBack(o, other) && (isUntested || !isStartOverdue(o, other));
+  });
+}
+
+/** Without a quorum no member can serve, so one that has finished its start is as far as it can get. */
+function isBack(o: Observed, m: ObservedMember): boolean {
+  if (m.pod?.changing === true) return false;
+  if (o.membership.known) return hasComeToServe(o, m);
+  return awaitsLeader(m) && diagnose(o, m).server.crash?.isLooping !== true;
+}
+
+function losesData(o: Observed, m: ObservedMember): boolean {
+  const version = versionOfCorrection(o, m);
+  return isInMemory(o, m) && version !== undefined && needsNewPod(o, m, version);
+}
+
+/** Whether the restart of the member ends no quorum. */
+function canSpare(o: Observed, m: ObservedMember): boolean {
+  if (!o.membership.known) return canSpareUnconfirmed(o, m);
+  // Otherwise a new member takes its place, without an outage.
+  if (voterCount(o) === 1) return wantedSize(o) === 1 && o.cluster.spec.rollout.onlyMember === 'Restart';
+  return areOthersQuorum(o, m);
+}
+
+function areOthersQuorum(o: Observed, m: ObservedMember): boolean {
+  const others = votersOrFirstMembers(o).filter((other) => other !== m && isHealthy(other) && !other.pod?.deleting);
+  // A wrong spec can also hide the metrics, in which a member reports its connections.
+  const apart = disconnectedWithout(o, m).filter((other) => reachableAnswerOf(other)?.activePeers !== undefined);
+  return others.length - apart.length >= quorumSize(voterCount(o));
+}
+
+/**
+ * No quorum answers, but perhaps only the operator is cut off. So the member must be visibly outside of any quorum, or
+ * no member gets clients.
+ */
+function canSpareUnconfirmed(o: Observed, m: ObservedMember): boolean {
+  if (awaitsLeader(m) || diagnose(o, m).server.passesProbes !== true) return true;
+  return o.members.every((each) => diagnose(o, each).clients.state !== 'routed');
+}
+
+function restart(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const version = versionOfCorrection(o, m);
+  if (version === undefined || !(differsFromSpecAt(o, m, version) || isRestartDue(o, m))) return passVersionGates(o);
+  const unverified = waitForImage(o, m, version);
+  if (unverified !== undefined) return unverified;
+  const message = `The operator restarts ${m.name} first ${describeRestartPurpose(o, m)}, because it serves no clients.`;
+  if (!isHealthy(m)) return actIfAny('RestartingMember', message, stepsForUnhealthy(o, m, version));
+  // It still votes, so it gets the care of an ordinary restart.
+  const steps = [...dryRunNextPod(o, m, version), ...correctionSteps(o, m, version, endPodWithinBudget(o))];
+  return (
+    waitForUncordon(o, m) ??
+    (needsNewPod(o, m, version) ? waitForBudget(o, m) : undefined) ??
+    transferLeadershipBefore(o, m, 'is restarted') ??
+    actIfAny('RestartingMember', message, steps)
+  );
+}
+
+/** A process that possibly votes does not end for an image that is still being checked. */
+function waitForImage(o: Observed, m: ObservedMember, version: string): RuleVerdict | undefined {
+  const changesImage = version !== m.latch.version || !needsNewPod(o, m, version);
+  const isChecked = hasProcess(diagnose(o, m).server) && imageCheckBlocker(o, m) === undefined;
+  return changesImage && isChecked ? imageGate(o, [m]) : undefined;
+}
+
+/**
+ * A member that is down gets a new Pod also for a new image. The age of that Pod then shows that the member was down
+ * before, so the spec does not get the blame, which would block the replacement.
+ */
+function stepsForUnhealthy(o: Observed, m: ObservedMember, version: string): Step[] {
+  const keepsPod = diagnose(o, m).replacement.state !== 'down' || isInMemory(o, m);
+  if (keepsPod || needsNewPod(o, m, version)) return correctionSteps(o, m, version, deletePod);
+  return [...(version === m.latch.version ? [] : latchStep(m, { version })), ...deletePod(m)];
+}
+
+/** The gate can enable a downgrade, during which no member can join. So not while one possibly has to be replaced. */
+function passVersionGates(o: Observed): RuleVerdict | undefined {
+  if (!o.membership.known) return undefined;
+  return (votersOrFirstMembers(o).every(isHealthy) ? versionGate(o) : undefined) ?? snapshotGate(o);
+}
+
+/** Names the command that brings the spec without a loss of writes. Undefined if there is none, or none is needed. */
+function stallOnDataInMemory(o: Observed, m: ObservedMember): Held | undefined {
+  const action = inMemoryAdvice(o, m);
+  const message = `${describeUnserved([m])}. The operator does not restart it, because its data is in memory.`;
+  return action === undefined ? undefined : withPrecedence(o, [m], stalled('RolloutStalled', message, { action }));
+}
+
+function inMemoryAdvice(o: Observed, m: ObservedMember): string | undefined {
+  const clusterID = latchedClusterID(o);
+  if (clusterID === undefined)
+    return `No client has used the Service yet. Run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again.`;
+  if (!o.membership.known || o.members.some(isLearner) || voterCount(o) !== wantedSize(o)) return undefined;
+  // etcd accepts no new member beside a voter that is not connected, so that one has to go first.
+  if (voterCount(o) > 1 && areOthersQuorum(o, m))
+    return `The others have all data. To replace ${m.name} now, run ${kubectl(o, `delete pod ${m.name}`)}.`;
+  if (!isHealthy(m) || departureOf(o, m) !== undefined) return undefined;
+  return `To replace ${m.name} now, which loses no write, run ${createOperationCommand(o, { type: 'ReplaceMember', clusterID, member: m.name })}.`;
+}
