@@ -3,6 +3,7 @@
 // Service does not select the label `serving`.
 import { labels } from '../../src/crd/labels.ts';
 import { prepareEarlierRelease } from '../support/e2e/earlier-release.ts';
+import { clientEndpoints } from '../support/e2e/endpoints.ts';
 import { applyCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { serviceKind } from '../support/e2e/kinds.ts';
@@ -16,13 +17,8 @@ import { LaggingLoadBalancer } from '../support/load-balancer.ts';
 const service = { type: 'LoadBalancer' } as const;
 
 /** The UIDs of the Pods in the EndpointSlices of the client Service, ready or not. */
-async function endpointsOf({ api, namespace }: ScenarioRun): Promise<readonly string[]> {
-  const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?labelSelector=kubernetes.io/service-name=etcd-client`;
-  const { items }: { items: { endpoints: { targetRef: { uid: string } }[] | null }[] } = JSON.parse(
-    await api.raw('GET', path),
-  );
-  return items.flatMap(({ endpoints }) => endpoints ?? []).map(({ targetRef }) => targetRef.uid);
-}
+const endpointsOf = async (run: ScenarioRun): Promise<readonly string[]> =>
+  (await clientEndpoints(run, 'etcd')).map(({ targetRef }) => targetRef.uid);
 
 /** Changes the operator, and waits until it has observed the cluster. All three members stay endpoints. */
 function changeOperator(run: ScenarioRun, change: Promise<unknown>): Promise<unknown> {

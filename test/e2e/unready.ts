@@ -1,6 +1,7 @@
 // A sidecar that a policy has injected fails its readiness probe, first in one member and then in all. The status
 // agrees with the EndpointSlices of the client Service, and open connections go on writing.
 import { imageReference } from '../../tools/build/images.ts';
+import { readyEndpoints } from '../support/e2e/endpoints.ts';
 import { conditionOf, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods, uidsOf } from '../support/e2e/members.ts';
@@ -18,7 +19,7 @@ export const unreadySidecar: Scenario = {
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
-    const policy = memberProxyPolicy(await imageReference('busybox'), flag);
+    const policy = memberProxyPolicy(await imageReference('busybox'), `test ! -e ${flag}`);
     await applyPolicy(run, { kinds: await mutatingPolicyKinds(run), policy, binding: {}, shows: 'mesh-proxy' });
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 }, { rate: 5 });
     const before = uidsOf(await memberPods(run, 'etcd')).join();
@@ -46,7 +47,7 @@ async function onFlag(run: ScenarioRun, command: 'touch' | 'rm', members: readon
 /** Waits until the EndpointSlices lack exactly the `unready` members, and the status says the same. */
 async function untilReported(run: ScenarioRun, all: readonly string[], unready: readonly string[]): Promise<void> {
   await until(`the status to agree with ${String(all.length - unready.length)} ready endpoints`, async () => {
-    const endpoints = await readyEndpoints(run);
+    const endpoints = await readyEndpoints(run, 'etcd');
     const cluster = await getCluster(run, 'etcd');
     const { members = [], readyMembers, phase, plan } = { ...cluster.status };
     const { message = '', action } = { ...plan };
@@ -64,18 +65,4 @@ async function untilReported(run: ScenarioRun, all: readonly string[], unready: 
       ? { is: true }
       : { seen: `endpoints ${endpoints.join()}; checks ${checks.join()}; ${message}` };
   });
-}
-
-/** The names of the Pods that the client Service routes to. */
-async function readyEndpoints({ api, namespace }: ScenarioRun): Promise<readonly string[]> {
-  const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?labelSelector=kubernetes.io/service-name=etcd-client`;
-  const { items }: { items: { endpoints: Endpoint[] | null }[] } = JSON.parse(await api.raw('GET', path));
-  return items
-    .flatMap(({ endpoints }) => endpoints ?? [])
-    .flatMap(({ conditions, targetRef }) => (conditions.ready ? targetRef.name : []));
-}
-
-interface Endpoint {
-  readonly conditions: { readonly ready: boolean };
-  readonly targetRef: { readonly name: string };
 }

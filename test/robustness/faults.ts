@@ -10,7 +10,7 @@ import { killOperator, operatorNamespace, ownerPod } from '../support/e2e/operat
 import { loseClaim, loseVolume } from '../support/e2e/volumes.ts';
 import { clockSkewVariable } from '../support/clock-skew.ts';
 import type { Perform } from './actions.ts';
-import { pickOf, type diskFaultNames, type faultNames } from './schedule.ts';
+import { pickOf, type diskFaultNames, type faultNames, type podFaultNames } from './schedule.ts';
 import { assertHasSnapshot, patchSpec, revertSpec, type Subject } from './subject.ts';
 
 type FindPod = (subject: Subject, pick: number) => Promise<PodProcesses>;
@@ -73,7 +73,7 @@ const degrade = (inject: (subject: Subject, pod: MemberPod, others: MemberPod[],
     };
   });
 
-type FaultName = Exclude<(typeof faultNames)[number], (typeof diskFaultNames)[number]>;
+type FaultName = Exclude<(typeof faultNames)[number], (typeof diskFaultNames | typeof podFaultNames)[number]>;
 
 export const faults: Readonly<Record<FaultName, Perform>> = {
   'kill-operator': killOperator,

@@ -5,9 +5,11 @@ import type { EtcdOperation } from '../../src/crd/schema/etcdoperation.ts';
 import type { EtcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
 import type { EtcdClusterStatus } from '../../src/crd/schema/status.ts';
 import type { Stored } from '../support/e2e/api.ts';
+import { readyEndpoints } from '../support/e2e/endpoints.ts';
 import { conditionOf } from '../support/e2e/etcdcluster.ts';
 import { watchEachObject } from '../support/e2e/identities.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots } from '../support/e2e/kinds.ts';
+import { AvailabilityCheck } from './availability.ts';
 import { offeredTimes, replacedEpoch, type Epoch, type RestoreRequest, type RestorePoint } from './claims.ts';
 import { type Subject, firstName } from './subject.ts';
 
@@ -25,6 +27,7 @@ export class Observer {
   /** The last recovery window of each cluster ID. */
   readonly #offers = new Map<string | undefined, readonly RestorePoint[]>();
   readonly #healthy: { from: Date; until: Date }[] = [];
+  readonly #availability = new AvailabilityCheck();
   readonly #printed = new Map<string, string>();
 
   constructor(subject: Subject) {
@@ -60,6 +63,10 @@ export class Observer {
       .map(({ metadata }) => `status: ${metadata.name} has succeeded, but has not replaced the data`);
   }
 
+  get falseAvailability(): readonly string[] {
+    return this.#availability.problems;
+  }
+
   addEpoch(epoch: Epoch): void {
     this.#epochs.set(epoch.cluster, epoch);
   }
@@ -67,6 +74,7 @@ export class Observer {
   async run(signal: AbortSignal): Promise<void> {
     await Promise.all([
       this.#sampleHealth(signal),
+      this.#sampleAvailability(signal),
       watchEachObject(this.#subject, etcdClusters, signal, (cluster) => this.#seeCluster(cluster)),
       watchEachObject(this.#subject, etcdSnapshots, signal, (snapshot) => {
         this.#snapshots.set(snapshot.metadata.name, snapshot);
@@ -128,13 +136,27 @@ export class Observer {
     let span: { from: Date; until: Date } | undefined;
     for await (const _ of setInterval(1000)) {
       if (signal.aborted) return;
-      const { running, name } = this.#subject;
-      // Without the API server or a working operator, the status cannot change.
-      const isFrozen = [...running].some((step) => step.do === 'stop-api-server' || step.do.endsWith('-operator'));
-      if (isFrozen || this.#statuses.get(name)?.phase !== 'Healthy') span = undefined;
+      if (this.#isStatusFrozen || this.#statuses.get(this.#subject.name)?.phase !== 'Healthy') span = undefined;
       else if (span === undefined) this.#healthy.push((span = { from: new Date(), until: new Date() }));
       else span.until = new Date();
     }
+  }
+
+  async #sampleAvailability(signal: AbortSignal): Promise<void> {
+    for await (const _ of setInterval(2000)) {
+      if (signal.aborted) return;
+      const { name } = this.#subject;
+      // The API server can stop during the call.
+      const endpoints = await readyEndpoints(this.#subject, name).catch(() => undefined);
+      const status = this.#statuses.get(name);
+      const isAvailable = status !== undefined && conditionOf({ status }, 'Available')?.status === 'True';
+      this.#availability.see(Date.now(), isAvailable && endpoints?.length === 0 && !this.#isStatusFrozen);
+    }
+  }
+
+  /** Without the API server or a working operator, the status cannot change. */
+  get #isStatusFrozen(): boolean {
+    return [...this.#subject.running].some((step) => step.do === 'stop-api-server' || step.do.endsWith('-operator'));
   }
 
   #print(name: string, state: string | undefined, message = ''): void {

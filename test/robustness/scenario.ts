@@ -21,6 +21,7 @@ import { faults } from './faults.ts';
 import { expectSettled, restorePoint } from './final-checks.ts';
 import { waitForCutover } from './migration.ts';
 import { Observer } from './observer.ts';
+import { podFaults } from './pod-faults.ts';
 import { earlyPatch, formatSchedule, isDiskFault, type Schedule, type Step, pickOf } from './schedule.ts';
 import { createSubject, type Subject } from './subject.ts';
 import { fetchRecord, readAllKeys, startTraffic, stopTraffic, waitUntilEachClientWrites } from './traffic.ts';
@@ -82,6 +83,7 @@ async function play(run: ScenarioRun, { seed, configuration, steps }: Schedule, 
     const all = [
       ...problems,
       ...observer.falseSuccesses,
+      ...observer.falseAvailability,
       ...(await checkRecord(subject, observer, folder).catch(asProblems)),
     ];
     assertInvariant(all.length === 0, [...all, `Schedule, timeline and record: ${folder}`].join('\n'));
@@ -113,7 +115,7 @@ async function perform(subject: Subject, step: Step): Promise<boolean> {
     if (step.atCutover === true) await waitForCutover(subject);
     subject.logProgress(`at ${step.at} s: ${step.do}`);
     subject.running.add(step);
-    await { ...actions, ...faults, ...diskFaults }[step.do](subject, step);
+    await { ...actions, ...faults, ...diskFaults, ...podFaults }[step.do](subject, step);
     return true;
   } catch (error) {
     if (error instanceof DeadlineMissed || error instanceof InvariantViolation) throw error;

@@ -44,7 +44,10 @@ const partialFaultNames = ['slow-disk', 'stall-disk', 'cut-link', 'lose-packets'
 /** Faults that need volumes with a size, and so loop devices. */
 export const diskFaultNames = ['fill-volume', 'fail-volume', 'cut-power'] as const;
 
-export const faultNames = [...actionFaultNames, ...partialFaultNames, ...diskFaultNames] as const;
+/** What a user or a policy does to the Pods. */
+export const podFaultNames = ['bad-edit', 'mutate'] as const;
+
+export const faultNames = [...actionFaultNames, ...partialFaultNames, ...diskFaultNames, ...podFaultNames] as const;
 
 export const earlyPatch = versions.prebuilt.etcd;
 
@@ -130,7 +133,7 @@ export function drawSchedule(seed: number, minutes: number): Schedule {
         ...(action === 'migrate' && { atCutover: true }),
       });
   }
-  steps.push(...drawPartialFaults(seed, minutes), ...drawDiskFaults(seed, minutes));
+  steps.push(...drawPartialFaults(seed, minutes), ...drawDiskFaults(seed, minutes), ...drawPodFaults(seed, minutes));
   return { seed, configuration, steps: steps.sort((a, b) => a.at - b.at) };
 }
 
@@ -159,6 +162,18 @@ function drawDiskFaults(seed: number, minutes: number): Step[] {
   return steps;
 }
 
+/** In turns, and most last long enough for a rollout to stall. They too have their own random numbers. */
+function drawPodFaults(seed: number, minutes: number): Step[] {
+  const random = seededRandom(seed + 3_000_000_000);
+  const steps: Step[] = [];
+  for (let at = 90; at < minutes * 60; at += pickOf([130, 160, 190], random())) {
+    const pick = Math.floor(random() * 100) / 100;
+    const name = pickOf(podFaultNames, (steps.length % 2) / 2);
+    steps.push({ at, do: name, pick, seconds: pickOf([30, 60, 90], random()) });
+  }
+  return steps;
+}
+
 export const isDiskFault = (step: Step): boolean => diskFaultNames.some((name) => name === step.do);
 
 /** The same schedule, with the previous release from start to end. */
@@ -172,7 +187,7 @@ export const onPreviousRelease = ({ seed, configuration, steps }: Schedule): Sch
 const legend = ` at: seconds after the start. A step does not wait for earlier ones.
  do: ${actionNames.join(', ')},
      ${faultNames.join(', ')}.
- pick: from 0 to 0.99. Chooses among what exists by then: a member, a version, a point in time.
+ pick: from 0 to 0.99. Chooses among what exists by then: a member, a version, a point in time, an edit, a policy.
      From 0.5 on, fill-volume and cut-power hit all members.
  seconds: how long a fault or a hibernation lasts, or when an action is cancelled.
  afterwards: cancel, or reapply with the same name and another pick. With either, migrate applies its Switch again.

@@ -3,6 +3,7 @@
 import type { Alert } from './alert.ts';
 import { operatorAlerts, operatorLogCommand } from './operator-alerts.ts';
 import { storeAlerts } from './store-alerts.ts';
+import { userAlerts } from './user-alerts.ts';
 
 /**
  * PromQL for a metric by etcd cluster. Pod labels are left out, so that an alert continues when its namespace moves to
@@ -323,24 +324,6 @@ const dataAlerts: readonly Alert[] = [
       'When the certificate expires, members and clients lose their connections. That is a week after the alert begins, and sooner for [short lifetimes](tls-reference.md#times).',
     diagnosis: `${operatorLogCommand} says why the operator cannot renew the certificate.`,
     mitigation: 'Give the operator access to Secrets, or fix the issuer of cert-manager. See [TLS](tls.md).',
-  },
-];
-
-/** PromQL for a metric by EtcdUser, without Pod labels. */
-const userMetric = (metric: string): string => `max by (namespace, name) (etcd_operator_user_${metric})`;
-
-/** The alerts about EtcdUsers. */
-const userAlerts: readonly Alert[] = [
-  {
-    name: 'EtcdUserNotReady',
-    severity: 'warning',
-    expr: `${userMetric('ready')} == 0`,
-    for: '1h',
-    summary: 'EtcdUser {{ $labels.namespace }}/{{ $labels.name }} is not Ready',
-    meaning: 'The user is refused, the operator cannot write its Secret, or its cluster does not serve.',
-    impact: 'The application possibly cannot log in. The certificate of a refused user is not renewed, and expires.',
-    diagnosis: '`kubectl -n NAMESPACE get etcdusers.etcdoperator.dev NAME -o wide` has the reason and the field.',
-    mitigation: 'Do what the message says. See [applications](applications.md#when-an-etcduser-is-not-ready).',
   },
 ];
 

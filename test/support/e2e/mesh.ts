@@ -21,12 +21,12 @@ export const jsonPatchAdd = (path: string, value: string): string =>
   `JSONPatch{op: "add", path: "/spec/${path}", value: ${value}}`;
 
 /**
- * A MutatingAdmissionPolicy spec that injects the native sidecar `mesh-proxy` into members. It is ready while the file
- * `flag` does not exist. `image`: of busybox.
+ * A MutatingAdmissionPolicy spec that injects the native sidecar `mesh-proxy` into members. It is ready while the
+ * shell command `isReady` succeeds. `image`: of busybox.
  */
-export function memberProxyPolicy(image: string, flag: string): object {
+export function memberProxyPolicy(image: string, isReady: string): object {
   const type = 'Object.spec.initContainers.readinessProbe';
-  const command = JSON.stringify(['/bin/busybox', 'test', '!', '-e', flag]);
+  const command = JSON.stringify(['/bin/busybox', 'sh', '-c', isReady]);
   const probe = `${type}{exec: ${type}.exec{command: ${command}}, periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 1}`;
   const more = `, restartPolicy: "Always", readinessProbe: ${probe}`;
   const proxy = celContainer('initContainers', 'mesh-proxy', image, sleepUntilSigtermScript(0), more);

@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { unreachableVersionMessage } from '../../../src/etcd/upgrade-path.ts';
 import { commandIn, commandToFollow, versionCorrection } from '../../robustness/administrator.ts';
+import { AvailabilityCheck } from '../../robustness/availability.ts';
 import { offeredTimes, replacedEpoch } from '../../robustness/claims.ts';
 import { leftoverPods } from '../../robustness/final-checks.ts';
 import { parseRobustnessArguments } from '../../robustness/options.ts';
@@ -50,6 +51,13 @@ test.each([
   ['--seed 1 --minutes 121', 'from 1 to 120'],
 ])('%s is refused', (args, message) => {
   expect(() => parseRobustnessArguments(args.split(' '))).toThrow(message);
+});
+
+test('Available without an endpoint is a problem after 30 s, once for each time', () => {
+  const check = new AvailabilityCheck();
+  const isContradicted = (second: number) => second < 25 || (second > 30 && second < 100);
+  for (let second = 0; second < 120; second += 1) check.see(second * 1000, isContradicted(second));
+  expect(check.problems).toEqual([expect.stringContaining('T00:00:31')]);
 });
 
 test('no time in a gap or a late span is offered', () => {
