@@ -11,7 +11,13 @@ import { podKind, type Pod, type Raw } from '../../../src/kube/objects.ts';
 import { settings, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import { agentSource } from './agents.ts';
 import { foundSnapshot, fromSnapshot } from './from-snapshot.ts';
-import { at, SnapshotTestEnv, SnapshotControllerHarness, storedAnswer } from '../loop/snapshots.ts';
+import {
+  at,
+  createDestinationClaim,
+  SnapshotTestEnv,
+  SnapshotControllerHarness,
+  storedAnswer,
+} from '../loop/snapshots.ts';
 
 /** The namespace and name of the test EtcdCluster `shop`. */
 export const clusterRef = { ...at, name: 'shop' };
@@ -59,6 +65,7 @@ export const prepareFor = {
   snapshot: ({ env }: OperatorFixture) => env.create(),
   verification: (working: OperatorFixture) => storeSnapshot(working, { verify: 'Restore' }),
   async deletion(working: OperatorFixture) {
+    await createDestinationClaim(working.env);
     await storeSnapshot(working, { deletionPolicy: 'Delete' });
     await storeSnapshot(working, { deletionPolicy: 'Delete' }, 'second');
     await deleteSnapshot(working);
