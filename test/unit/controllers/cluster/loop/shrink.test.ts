@@ -3,10 +3,18 @@ import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { quotaForVolume } from '../../../../../src/etcd/arguments.ts';
 import { claimKind, podKind, storageClassKind } from '../../../../../src/kube/objects.ts';
+import { fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import { expectAnotherFinishes } from '../../../../support/loop/interruptions.ts';
 import { createSettled, editSpec, identityOf, listAll, uidsOf } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, reconcileUntil, untilSettled } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import {
+  createOperation,
+  hasOperationSucceeded,
+  OperationControllerHarness,
+  withOperations,
+} from '../../../../support/loop/operations.ts';
+import { addOperatorPod, addSnapshot } from '../../../../support/loop/restored.ts';
 import { quotasOf, volumesOf } from '../../../../support/loop/volumes-of.ts';
 import { lintMessages } from '../../../../support/wording.ts';
 import { exampleSpec, type SpecChanges } from '../desired/example.ts';
@@ -159,6 +167,25 @@ describe('a size that is too small', () => {
     await editSpec(env, { storage: { size: '3Gi' } });
     await settle(env);
     await expectSize(env, 3);
+  });
+
+  test('does not reach the members of a restore in place', async () => {
+    const env = await begin();
+    await addOperatorPod(env);
+    await addSnapshot(env);
+    await fill(env, 0.4);
+    await editSpec(env, { storage: { size: '2Gi' } });
+    await goOn(env);
+    const { clusterID = '' } = await identityOf(env);
+    await createOperation(env, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
+    const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
+    await reconcileUntil(env, all, async () => {
+      const now = (await env.cluster()).status?.clusterID;
+      return now !== undefined && now !== clusterID;
+    });
+    expect((await volumesOf(env)).length).toBeGreaterThan(3);
+    await expectSize(env, 8);
+    await reconcileUntil(env, all, () => hasOperationSucceeded(env, 'back'));
   });
 
   test('reaches no member that joins for another reason', async () => {
