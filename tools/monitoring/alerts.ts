@@ -46,7 +46,7 @@ const availabilityAlerts: readonly Alert[] = [
   unless ${followingStandby}`,
     for: '1m',
     summary: `etcd cluster ${clusterLabel} accepts no writes`,
-    meaning: 'The quorum is lost, an alarm of etcd stops writes, or clients cannot use any member yet.',
+    meaning: 'The quorum is lost, an alarm of etcd stops writes, or the Pod of no member is Ready.',
     impact: 'Applications cannot write. Without a quorum, most reads fail too.',
     diagnosis: `${describeCommand} names the members that are down, and why. With the reason \`NoSpace\`, ${usageAdvice}`,
     mitigation: `${followPlanAdvice} If data is lost, see [lost quorum](lost-quorum.md). Do not delete PVCs.`,
