@@ -1,13 +1,23 @@
 // The Pods of all new members start beside the restore Pod. Without room or quota for them, the restore still succeeds.
 import { annotations, labels } from '../../src/crd/labels.ts';
+import { imageReference } from '../../tools/build/images.ts';
 import { checkMembers } from '../support/e2e/check.ts';
 import { revisionsOf } from '../support/e2e/etcd.ts';
-import { applyCluster, deleteCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import {
+  applyCluster,
+  deleteCluster,
+  getCluster,
+  untilCluster,
+  waitForPlan,
+  waitUntilSettled,
+} from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { etcdClusters, etcdOperations, podKind, quotaKind } from '../support/e2e/kinds.ts';
 import { memberPods, namesOf } from '../support/e2e/members.ts';
+import { uncreatableSidecarPolicy } from '../support/e2e/mesh.ts';
 import { killOperator } from '../support/e2e/operator.ts';
 import { expectPlacement } from '../support/e2e/placement.ts';
+import { applyPolicy, mutatingPolicyKinds, type AnyKind } from '../support/e2e/policies.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import {
   createBackupClaim,
@@ -17,9 +27,9 @@ import {
   snapshotUnderLoad,
   volumeDestination,
 } from '../support/e2e/snapshots.ts';
-import { createClusterWithWriter } from '../support/e2e/under-writer.ts';
+import { createClusterWithWriter, expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { until, untilWatched } from '../support/e2e/wait.ts';
-import type { Write } from '../support/e2e/writer.ts';
+import { startWriter, type Write } from '../support/e2e/writer.ts';
 
 const bootstrap = { restore: { source: 'Snapshot', snapshotName: 'first' } } as const;
 
@@ -139,4 +149,66 @@ const interrupted: Scenario = {
   },
 };
 
-export const preparedRestores: readonly Scenario[] = [withAntiAffinity, withFullQuota, interrupted];
+const closedWindow = { maintenance: { windows: [{ schedule: '0 0 29 2 *', duration: '1h' }] } };
+/** etcd exits with it, because the folder does not exist. */
+const fatalEdit = { etcd: { extraArgs: { 'log-outputs': '/logs/etcd.log' } } };
+
+/** Removes the policy, and does what the action says until the old members stop: an API server drops a policy late. */
+async function followAction(run: ScenarioRun, bindings: AnyKind, clusterID: string): Promise<void> {
+  const { api, namespace } = run;
+  await api.delete(bindings, { name: namespace });
+  await until('the old members to stop', async () => {
+    const { status } = await getCluster(run, 'etcd');
+    if (status?.clusterID !== clusterID) return { is: true };
+    const [, name] = /delete pod ([\w-]+)/.exec(status.plan?.action ?? '') ?? [];
+    const pods = await api.list(podKind, { namespace, labels: labels.preparedFor });
+    if (
+      name !== undefined &&
+      pods.some(({ metadata, spec }) => metadata.name === name && spec?.containers.length === 2)
+    )
+      await api.delete(podKind, { namespace, name });
+    return { seen: status.plan?.message ?? '' };
+  });
+}
+
+/** A policy keeps the new members from starting, and an edit that waits for its window would crash them. */
+const unproven: Scenario = {
+  name: 'restore-unproven',
+  level: 'full',
+  group: 'namespace',
+  onlyLocal: true,
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 }, { rate: 20 });
+    await createBackupClaim(run);
+    const written = await snapshotUnderLoad(writer, run);
+    await applyCluster(run, 'etcd', { size: 3, ...closedWindow, ...fatalEdit });
+    const clusterID = (await waitForPlan(run, 'etcd', 'WaitingForWindow')).status?.clusterID ?? '';
+    const kinds = await mutatingPolicyKinds(run);
+    const policy = uncreatableSidecarPolicy('audit', await imageReference('busybox'));
+    await applyPolicy(run, { kinds, policy, binding: {}, shows: 'audit' });
+
+    await requestSnapshotRestore(run, 'back', clusterID, 'first');
+    const { status: stalled } = await waitForPlan(run, 'etcd', 'NewMemberStuck');
+    const isNamed = stalled?.plan?.message.includes('container audit') === true;
+    assertInvariant(stalled?.clusterID === clusterID && isNamed, `the stall is ${JSON.stringify(stalled?.plan)}`);
+    await expectServedThroughout(writer, 3);
+
+    const later = await startWriter(run, 'etcd', { name: 'later-writer', rate: 20 });
+    await followAction(run, kinds[1], clusterID);
+    await untilCluster(run, 'etcd', 'to wait for the window with the restored data', ({ status }) => {
+      const { kind, reason, message = '' } = status?.plan ?? {};
+      assertInvariant(kind !== 'Stalled', `the restore has stalled: ${message}`);
+      return reason === 'WaitingForWindow' && status?.readyMembers === 3 ? { is: true } : { seen: message };
+    });
+    await later.waitForWrites(20);
+    await later.stopUnverified();
+    const restarted = (await memberPods(run, 'etcd')).filter(({ status }) =>
+      status?.containerStatuses?.some(({ restartCount }) => restartCount > 0),
+    );
+    assertInvariant(restarted.length === 0, `these new members have crashed: ${namesOf(restarted).join()}`);
+    await applyCluster(run, 'etcd', { size: 3, ...closedWindow });
+    await expectRestored(run, 'etcd', written, names);
+  },
+};
+
+export const preparedRestores: readonly Scenario[] = [withAntiAffinity, withFullQuota, interrupted, unproven];

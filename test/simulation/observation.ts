@@ -211,7 +211,8 @@ const buildClusterObject = (w: SimState): Observed['cluster'] => ({
     clusterID: w.clusterID ? clusterID : undefined,
     wantedSize: w.followed,
     trial: w.trial,
-    lastSettings: earlierSpec,
+    // A Pod here is current or outdated, so it cannot be one that a restore has made from the last settings.
+    lastSettings: w.replacement === undefined ? earlierSpec : undefined,
     downgrade: w.ordered,
     rollout: hasVersionSnapshot(w) ? { updated: 0, snapshot: backupName } : undefined,
     bootstrap: w.bootstrap && {

@@ -40,6 +40,19 @@ export function memberProxyPolicy(image: string, isReady: string): object {
   };
 }
 
+/** A MutatingAdmissionPolicy spec that gives members and the probe of `applyPolicy` a container that lacks its Secret. */
+export function uncreatableSidecarPolicy(name: string, image: string): object {
+  const type = 'Object.spec.containers.envFrom';
+  const env = `, envFrom: [${type}{secretRef: ${type}.secretRef{name: "missing"}}]`;
+  const sidecar = celContainer('containers', name, image, sleepUntilSigtermScript(0), env);
+  const isMember = `has(object.metadata.labels) && '${labels.member}' in object.metadata.labels`;
+  return {
+    matchConditions: [{ name: 'member', expression: `object.metadata.name == 'ordinary' || (${isMember})` }],
+    mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression: `[${jsonPatchAdd('containers/-', sidecar)}]` } }],
+    reinvocationPolicy: 'Never',
+  };
+}
+
 /**
  * A MutatingAdmissionPolicy spec that injects sidecars and an init container, as a service mesh does, into all Pods but
  * members. `image`: of busybox.

@@ -67,11 +67,14 @@ function waitForRollout(o: Observed, context: RestoreContext, why: string): Held
     : stalled('RestoreFailed', message, { action: rollOutAdvice(o) });
 }
 
+/** With a quorum, members serve reads and open connections, also while the cluster is not Available. */
+const hasServingMembers = (o: Observed): boolean => o.membership.known || canClientsWrite(o);
+
 /** The open connections of the old members outlive a certificate. New members could open none. */
 function stallOnExpiredCertificate(o: Observed, { impact }: RestoreContext, tls: MemberTLS): Held | undefined {
   const { endsAt = Infinity, peerTrust } = o.certificates ?? {};
   const end = Math.min(endsAt, peerTrust?.endsAt ?? Infinity);
-  if (!usesTLS(tls) || o.now < end || !canClientsWrite(o)) return undefined;
+  if (!usesTLS(tls) || o.now < end || !hasServingMembers(o)) return undefined;
   return stalled('WrongSecret', `${impact}: a certificate that the new members need has expired at ${rfc3339(end)}.`, {
     next: 'The operator stops no old member until it is renewed.',
     action: `Renew the certificate. ${kubectl(o, `describe ${clusterResourceRef(o)}`)} names it.`,
@@ -81,7 +84,7 @@ function stallOnExpiredCertificate(o: Observed, { impact }: RestoreContext, tls:
 /** Stalls if the kubelet cannot create a container of a prepared Pod, or could not once it has the ticket. */
 function stallOnUncreatedContainer(o: Observed, context: RestoreContext): Held | undefined {
   const { firstPrepared, joining = [] } = preparationOf(o) ?? {};
-  if (firstPrepared === undefined || !canClientsWrite(o)) return undefined;
+  if (firstPrepared === undefined || !hasServingMembers(o)) return undefined;
   const problemOf = (m: PreparedMember): string | undefined => {
     if (m.pod?.deleting !== false) return undefined;
     if (diagnose(o, m).server.state === 'blocked') return memberProblem(o, m);
@@ -125,8 +128,8 @@ const lackOfRoom =
 
 function isPrepared(o: Observed, m: PreparedMember): boolean {
   const { server } = diagnose(o, m);
-  if (awaits(server, 'ticket')) return m.uncreated === undefined || !canClientsWrite(o);
-  if (awaits(server, 'node')) return lackOfRoom.test(memberProblem(o, m)) || !canClientsWrite(o);
+  if (awaits(server, 'ticket')) return m.uncreated === undefined || !hasServingMembers(o);
+  if (awaits(server, 'node')) return lackOfRoom.test(memberProblem(o, m)) || !hasServingMembers(o);
   // A Pod that has ended before its start was refused by the kubelet, for lack of room.
   return m.pod?.finished === true;
 }

@@ -60,7 +60,8 @@ const untilRestored = (env: TestEnv, operator?: Reconciler) =>
     env,
     async () => {
       const status = await statusOf(env);
-      return status?.clusterID !== clusterID && status?.readyMembers === 3 && status.deferredSpecHash === undefined;
+      const isNewCluster = status?.recoveries?.[0]?.newClusterID !== undefined;
+      return isNewCluster && status.readyMembers === 3 && status.deferredSpecHash === undefined;
     },
     operator,
   );
