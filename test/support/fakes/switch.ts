@@ -40,6 +40,8 @@ export class FakeSwitch {
   outcome: 'Equal' | 'Failed' | 'Fencing' = 'Equal';
   /** The members take over only when a test says so. */
   isSlow = false;
+  /** Another etcd cluster answers in place of the source, so no rollback ends. */
+  isSourceReplaced = false;
   /** Members of the source that have no Pod. */
   outside: readonly string[] = [];
   violations: readonly string[] = [];
@@ -70,7 +72,7 @@ export class FakeSwitch {
     await this.#check(order);
     const phase = {
       Fence: this.outcome,
-      TakeBack: 'TakenBack',
+      TakeBack: this.isSourceReplaced ? 'TakingBack' : 'TakenBack',
       TakeOver: this.#canLead(order) ? 'TakenOver' : 'TakingOver',
     } as const;
     const revision = order.kind === 'TakeOver' ? order.revision : env.feeders.source.revision;

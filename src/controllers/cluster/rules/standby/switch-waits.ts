@@ -20,10 +20,10 @@ import {
   isSafeToDelete,
   feederSwitchState,
 } from '../../assess/standby/switch.ts';
-import { isClusterBeingDeleted, isPaused } from '../../assess/wanted.ts';
+import { finalizersOf, isClusterBeingDeleted, isPaused } from '../../assess/wanted.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { kubectl } from '../shared/commands.ts';
+import { clusterResourceRef, inSequence, kubectl } from '../shared/commands.ts';
 import { stalled, wait, type Held } from '../shared/rule.ts';
 import { isSourceStopped, moveServices, replacedByAnnotation, recordedSourcePods, stopSource } from './clients.ts';
 import { stopPodsAdvice } from './source-objects.ts';
@@ -51,16 +51,32 @@ const switchStallAfterMs = 20_000;
 
 /**
  * Waits for the feeder to lift the fence of a failed switch. The operator never connects to the source. So without a
- * feeder, only a person can end the fence.
+ * feeder, only a person can end the fence. Nor can the feeder end it at a source with another cluster ID: that can be a
+ * restored source, or a wrong URL beside a source that is still fenced.
  */
 export function waitForSwitchRollback(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'The switch has failed, and the source possibly still accepts no writes.';
   const otherwise = isClusterBeingDeleted(o)
-    ? `Then, or if the source is gone, remove the finalizer ${switchFinalizer} from this EtcdCluster.`
-    : 'If the source is down, repair it. If it needs a restore, delete this EtcdCluster after that.';
+    ? `Then, or if the source is gone, run ${abandonSwitchCommand(o)}.`
+    : `If the source is down, repair it. If it has lost its data or was restored, the rollback cannot end: run ${abandonSwitchCommand(o)}, and migrate again.`;
   const action = `To end the fence yourself, run ${endFenceCommands(o)} at the source. ${otherwise}`;
   const details = { next: feederProgressMessage(o), action, lacks };
   return (o.now - parseTimeMs(startTime) < switchStallAfterMs ? wait : stalled)('TakingBack', message, details);
+}
+
+/** Deletes the standby without waiting for its switch. The test keeps the patch from removing another finalizer. */
+function abandonSwitchCommand(o: Observed): string {
+  const path = `/metadata/finalizers/${String(finalizersOf(o).indexOf(switchFinalizer))}`;
+  const patch = JSON.stringify([
+    { op: 'test', path, value: switchFinalizer },
+    { op: 'remove', path },
+  ]);
+  return inSequence(
+    isClusterBeingDeleted(o) ? undefined : kubectl(o, `delete ${clusterResourceRef(o)} --wait=false`),
+    finalizersOf(o).includes(switchFinalizer)
+      ? kubectl(o, `patch ${clusterResourceRef(o)} --type=json -p ${shellQuote(patch)}`)
+      : undefined,
+  );
 }
 
 /** The etcdctl commands with which a person lifts this cluster's fence at the source. */

@@ -18,7 +18,7 @@ import {
   revisionAfterLateWrites,
   openSwitch,
 } from '../../assess/standby/switch.ts';
-import { acceptedTasks, finalizersOf } from '../../assess/wanted.ts';
+import { acceptedTasks, finalizersOf, isClusterBeingDeleted } from '../../assess/wanted.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { OpenOperationTask } from '../../observed/operation.ts';
 import { isActRefused } from '../../observed/refusals.ts';
@@ -156,7 +156,9 @@ function fencingTimeoutCause(o: Observed, note: SwitchStatus, state: SwitchState
 const rollbackMessage = 'The switch has failed, and the source accepts no writes. The operator ends its fence.';
 
 /** The phase TakingBack: has the feeder lift the fence, and then returns to Following. */
-function rollBackSwitch(o: Observed, note: SwitchStatus): RuleVerdict {
+function rollBackSwitch(o: Observed, note: SwitchStatus): RuleVerdict | undefined {
+  // A person has given the rollback up. The deletion can still have to remove the finalizer for the PVCs.
+  if (isClusterBeingDeleted(o) && !finalizersOf(o).includes(switchFinalizer)) return undefined;
   const state = feederSwitchState(o, note);
   if (state?.phase === 'TakenBack') {
     const done = recordPhaseSteps('Following', { ...note, completionTime: rfc3339(o.now) });

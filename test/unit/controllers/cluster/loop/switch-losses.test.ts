@@ -1,13 +1,16 @@
 // Members lose their data during a switch: the whole loop against fakes.
 import { describe, expect, test } from '@jest/globals';
+import { etcdClusters } from '../../../../../src/crd/kinds.ts';
+import { switchFinalizer } from '../../../../../src/crd/labels.ts';
 import { fenceRolePrefix } from '../../../../../src/etcd/auth.ts';
 import { claimKind, podKind, serviceKind } from '../../../../../src/kube/objects.ts';
 import { deleteNamed, runReconciles, statusIn, untilReason } from '../../../../support/loop/standbys.ts';
 import { sourceLabels } from '../../../../support/fakes/switch.ts';
-import { clusterOf, deleteCluster } from '../../../../support/loop/lifecycle.ts';
+import { clusterOf, deleteCluster, editSpec, whenDeleted } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestOperator, type TestEnv } from '../../../../support/loop/loop.ts';
 import { requestSwitch, sourceRef, readyStandbyTestEnv } from '../../../../support/loop/ready-standby.ts';
+import { commandsIn, lintMessages } from '../../../../support/wording.ts';
 
 /** `Slow`: the feeder has the order TakeOver, and no member leads. `Promoted`: clients were let in. */
 async function switching(upTo: 'Fenced' | 'Slow' | 'Promoted') {
@@ -101,4 +104,26 @@ test('each plan names the refusal while neither a feeder nor a member gets a Pod
     await operator.pass();
     expect((await statusIn(env)).plan?.message).toContain('create Pod');
   }
+});
+
+test('a rollback at a source with other data stalls, and its command deletes the standby', async () => {
+  const env = await readyStandbyTestEnv();
+  await editSpec(env, whenDeleted('Delete'));
+  const operator = new TestOperator(env);
+  await runReconciles(env, operator, 3);
+  Object.assign(env.feeders.switch, { outcome: 'Failed', isSourceReplaced: true });
+  await requestSwitch(env);
+  await reconcileUntil(env, operator, async () => (await statusIn(env)).plan?.kind === 'Stalled');
+  const { metadata: { finalizers = [] } = {}, status } = await env.cluster();
+  const path = `/metadata/finalizers/${String(finalizers.indexOf(switchFinalizer))}`;
+  expect([finalizers.length, lintMessages(status?.plan), commandsIn(status?.plan).at(-1)]).toEqual([
+    2,
+    [],
+    expect.stringMatching(`delete .* --wait=false && .*"op":"remove","path":"${path}"`),
+  ]);
+  await deleteCluster(env, 'Background');
+  const metadata = { finalizers: finalizers.filter((each) => each !== switchFinalizer) };
+  await env.others.patch(etcdClusters, at, { metadata });
+  await runReconciles(env, operator, 5);
+  expect(await clusterOf(env)).toBeUndefined();
 });

@@ -157,6 +157,9 @@ describe('the takeover', () => {
 });
 
 describe('the way back', () => {
+  const path = '"path":"/metadata/finalizers/0"';
+  const patch = `[{"op":"test",${path},"value":"etcdoperator.dev/switch"},{"op":"remove",${path}}]`;
+  const removeFinalizerCommand = `kubectl -n prod patch etcdclusters.etcdoperator.dev/shop --type=json -p '${patch}'`;
   testRuleTable(switchRule, {
     'there is only back, also with equal data': {
       given: readyStandby(inPhase('TakingBack', { phase: 'Equal', revision: '70' })),
@@ -169,12 +172,12 @@ describe('the way back', () => {
     'without a feeder, a person gets the commands': {
       given: readyStandby(inPhase('TakingBack'), noFeeder, deleted, afterSeconds(20)),
       expected: { kind: 'stalled', reason: 'TakingBack', holds },
-      commands: endFenceCommands,
+      commands: [...endFenceCommands, removeFinalizerCommand],
     },
     'the source is down for good: a person hears how the rollback ends': {
       given: readyStandby(inPhase('TakingBack', { phase: 'TakingBack' }), afterSeconds(20)),
       expected: { kind: 'stalled', reason: 'TakingBack', holds },
-      mentions: ['repair it', 'delete this EtcdCluster'],
+      mentions: ['repair it', '--wait=false'],
     },
     'the source accepts writes again': {
       given: readyStandby(inPhase('TakingBack', { phase: 'TakenBack' })),
