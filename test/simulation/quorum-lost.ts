@@ -165,6 +165,8 @@ const isReadable = (m: SimMember): boolean =>
   ['running', 'crashed'].includes(m.pod) &&
   (m.node === 'well' || m.node === 'cordoned');
 
+const hasVolume = ({ claim }: SimMember): boolean => ['bound', 'deleting', 'other'].includes(claim);
+
 const isGoneForGood = (m: SimMember): boolean => isLost(m) && !(m.node === 'lost' && m.pod !== 'none');
 
 /** The violated end-state invariants of a cluster that lost quorum. */
@@ -179,7 +181,7 @@ function canContinue(w: SimState, { decides, givenUp }: LostQuorum): boolean {
   if (decides === 'nobody' || left.length >= quorumSize(voters(w).length)) return false;
   // Perhaps it is a learner, as its label says.
   if (decides !== 'operation' && left.length > 0 && left.every(({ role }) => role === 'learner')) return false;
-  if (left.length === 0) return decides === 'Snapshot' && voters(w).every(isGoneForGood);
+  if (left.length === 0) return decides === 'Snapshot' && voters(w).every((m) => isGoneForGood(m) && !hasVolume(m));
   return kept.every((m) => isReadable(m) || isGoneForGood(m));
 }
 

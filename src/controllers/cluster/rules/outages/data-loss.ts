@@ -13,12 +13,13 @@ import { claimOfAbandonedRecovery, dataLeft, possiblyRuns } from './survivors.ts
 import { hasSuspectData } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { kubectl, clusterResourceRef, listBackupsCommand } from '../shared/commands.ts';
+import { kubectl, clusterResourceRef, listBackupsCommand, patchSpecCommand } from '../shared/commands.ts';
 import { describeDamage, remountAdvice } from './disk-faults.ts';
 import {
   autoRecoveryDueAt,
   advisedRestore,
   lastResortSnapshot,
+  membersWithUnreadVolume,
   pvcNewerThanSnapshots,
   recoverQuorumCommand,
   restoreLastSnapshotCommand,
@@ -100,7 +101,7 @@ export function dataLossAdvice(o: Observed, left: SurvivingData): string {
   if (command !== undefined && o.restoreAsked !== undefined)
     return `Wait for the restore of EtcdOperation ${o.restoreAsked.operation}. To continue with the data that is left instead, delete it first.`;
   if (command !== undefined)
-    return `To continue with the data that is left, run ${command}.${autoRecoveryMessage(due)}`;
+    return `To continue with the data that is left, run ${command}.${autoRecoveryMessage(o, due)}`;
   if (left.away.length > 0) return absentMembersAdvice(o, left);
   if (o.restoreAsked !== undefined) return `Wait for the restore of EtcdOperation ${o.restoreAsked.operation}.`;
   return (
@@ -111,10 +112,13 @@ export function dataLossAdvice(o: Observed, left: SurvivingData): string {
 }
 
 /** etcd ends in the same way on an emptied volume, and on one that has lost only its WAL. */
-const describeNoData = ({ members }: Observed): string =>
-  members.some(({ pod, claim }) => claim !== undefined && pod?.container.end?.cause === 'EmptyDisk')
-    ? 'etcd finds no WAL. If `member/snap/db` is left, restore that file first: see docs/disk-faults.md.'
-    : 'No data is left.';
+function describeNoData(o: Observed): string {
+  const unread = membersWithUnreadVolume(o);
+  if (unread.length === 0) return 'No data is left.';
+  const lacksWAL = unread.some(({ pod }) => pod?.container.end?.cause === 'EmptyDisk');
+  const cause = lacksWAL ? 'etcd finds no WAL.' : 'A PVC has another volume.';
+  return `${cause} If \`member/snap/db\` is left, restore that file first: see docs/disk-faults.md.`;
+}
 
 /**
  * The status sentence on which Secret must have the private key to decrypt the backup of the advised restore. Empty if
@@ -173,7 +177,7 @@ function snapshotRestoreAdvice(o: Observed, due: number | undefined): string {
   if (lastResortSnapshot(o) === undefined)
     return `To restore the end of the recovery window in status.backup, run ${command}.`;
   const isAutomatic = recovery.quorumLoss?.policy === 'Snapshot';
-  return `To go back to the last snapshot, run ${command}.${isAutomatic ? autoRecoveryMessage(due) : ''}`;
+  return `To go back to the last snapshot, run ${command}.${isAutomatic ? autoRecoveryMessage(o, due) : ''}`;
 }
 
 /** The advice to start empty. The data of a snapshot can outlive its EtcdSnapshot. */
@@ -184,9 +188,11 @@ function recreateAdvice(o: Observed, remove: string): string {
     : `The store can still have a snapshot: ${listBackupsCommand(o)}. If not, delete the cluster and ${again}.`;
 }
 
-/** The sentence on when the operator recovers from a quorum loss by itself. Empty if it never does. */
-const autoRecoveryMessage = (due: number | undefined): string =>
-  due === undefined ? '' : ` The operator does this by itself at ${rfc3339(due)}.`;
+/** The sentence on when the operator recovers from a quorum loss by itself, and how to stop it. Empty if it never does. */
+function autoRecoveryMessage(o: Observed, due: number | undefined): string {
+  const stop = patchSpecCommand(o, { recovery: { quorumLoss: { policy: 'Manual' } } });
+  return due === undefined ? '' : ` The operator does this by itself at ${rfc3339(due)}. To stop that, run ${stop}.`;
+}
 
 /** Tells the user to bring unavailable members back, with a command for the case that they never return. */
 function absentMembersAdvice(o: Observed, left: SurvivingData): string {

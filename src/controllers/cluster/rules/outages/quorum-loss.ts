@@ -75,12 +75,15 @@ export function autoRecoveryDueAt(o: Observed): number | undefined {
 
 /**
  * Whether only a person may start the quorum recovery: just a learner or no member is left, running members find no
- * leader, a quorum has its data, or the data is suspect or damaged.
+ * leader, a quorum has its data, or the data is suspect, damaged or unread.
  */
 function needsManualRecovery(o: Observed): boolean {
   if (o.members.length === 0 || isLeaderless(o)) return true;
   const left = dataLeft(o);
   const survives = ({ name }: ObservedMember) => left.survivors.includes(name);
+
+  // A snapshot would take the place of what these volumes still hold.
+  if (left.survivors.length === 0 && membersWithUnreadVolume(o).length > 0) return true;
 
   // A learner has perhaps received only a part of the data.
   if (left.survivors.length > 0 && !presumedVoters(o).some(survives)) return true;
@@ -90,6 +93,18 @@ function needsManualRecovery(o: Observed): boolean {
 
   // The right data can be in a shorter log than the wrong data.
   return o.members.some((m) => hasSuspectData(m.latch) && survives(m)) || isDamageInDoubt(o);
+}
+
+/**
+ * The lost members that still have a volume. Nobody has read it: without its WAL it can have the database file, and a
+ * replaced one can be a restored copy.
+ */
+export function membersWithUnreadVolume(o: Observed): readonly ObservedMember[] {
+  const { lost } = dataLeft(o);
+  return o.members.filter(
+    ({ name, claim }) =>
+      lost.includes(name) && claim !== undefined && claim.phase !== 'Lost' && claim.volumeGone !== true,
+  );
 }
 
 /**

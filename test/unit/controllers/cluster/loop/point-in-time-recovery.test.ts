@@ -22,6 +22,7 @@ import {
 import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
 import { createDestinationClaim } from '../../../../support/loop/snapshots.ts';
 import { sampleOf } from '../../../../support/sampling.ts';
+import { commandsIn, lintMessages } from '../../../../support/wording.ts';
 
 const time = '2025-12-31T10:14:59Z';
 const ofTime: Restore = { ...fromSnapshot, target: 'Time', time };
@@ -196,6 +197,31 @@ test('the policy Snapshot takes the newest moment, or less with a warning', asyn
     async () => (await env.cluster()).status?.recoveries?.[0]?.newClusterID !== undefined,
   );
   expect((await env.cluster()).status?.bootstrap?.reached).toMatchObject(env.kubelet.reached);
+});
+
+test('the policy Snapshot waits while a volume is left, and says how to stop it once none is', async () => {
+  const { env, old } = await running(1);
+  const [name = ''] = old;
+  await editSpec(env, { recovery: { quorumLoss: { policy: 'Snapshot', after: '30s' } } });
+  await env.kubelet.wipe(name);
+  env.kubelet.kill(name);
+  const operator = new TestOperator(env);
+  const statusAfter = async (ms: number) => {
+    const end = env.now + ms;
+    await reconcileUntil(env, operator, async () => env.now > end);
+    const { plan, restore, recoveries } = { ...(await env.cluster()).status };
+    expect([restore, recoveries, lintMessages(plan)]).toEqual([undefined, undefined, []]);
+    return plan;
+  };
+  const waiting = await statusAfter(90_000);
+  expect(waiting).toMatchObject({ kind: 'Stalled', action: expect.stringContaining('member/snap/db') });
+  expect(waiting?.action).not.toContain('by itself');
+  await editSpec(env, { recovery: { quorumLoss: { after: '3m' } } });
+  loseAll(env, old);
+  const [, patch = '{}'] = /-p '(.*)'$/.exec(commandsIn(await statusAfter(10_000)).at(-1) ?? '') ?? [];
+  await env.others.patch(etcdClusters, at, { metadata: {}, ...JSON.parse(patch) });
+  env.now += 600_000;
+  await statusAfter(10_000);
 });
 
 test('after a takeover, the policy Snapshot restores nothing, and a person can', async () => {
