@@ -267,6 +267,9 @@ test/unit/controllers/cluster/loop/restore-settings.test.ts:
   - a restore in place stops no serving member while a container of a new one cannot be created
   - a restore in place stops no serving member while a certificate has expired
   - a corrected spec reaches a first member of a restore that does not come to serve
+test/unit/controllers/cluster/loop/noted-roles.test.ts:
+  - a recovery counts a member as a voter from its promotion on
+  - no policy continues with the data of a learner that has got a new Pod
 test/unit/controllers/cluster/loop/restored-pods.test.ts:
   - restored Pods of old members do not run beside the cluster
   - no member is deleted as a restored copy
@@ -937,6 +940,7 @@ test/unit/controllers/cluster/loop/last-recovery-target.test.ts:
   - a cluster that goes back to the moment of its start always skips revisions
   - a cluster that goes back to its origin gets no later writes of another cluster
 test/unit/controllers/cluster/loop/point-in-time-recovery.test.ts:
+  - the policy Snapshot restores nothing while a lost member still has a volume
   - after a takeover, the operator restores the old cluster only if a person asks
   - a new cluster with a moment and a short jump warns of watches that miss changes
   - the newest moment in place has the writes up to the end of the old members

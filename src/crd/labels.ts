@@ -57,6 +57,7 @@ export const annotations = {
   started: `${group}/started`,
   version: `${group}/version`,
   raftSnapshot: `${group}/raft-snapshot`,
+  memberRole: `${group}/member-role`,
   removed: `${group}/removed`,
   defragmented: `${group}/defragmented`,
   degraded: `${group}/degraded`,

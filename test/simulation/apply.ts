@@ -373,6 +373,7 @@ function applyLatch({ latch, keep }: Extract<Step, { kind: 'Latch' }>, m: SimMem
     started: m.latch.started || latch.started !== undefined,
     removed: keep === true ? undefined : (latch.removed ?? m.latch.removed),
     data: latch.data ?? m.latch.data,
+    memberRole: latch.memberRole ?? m.latch.memberRole,
     restored,
     lastEntry,
   };

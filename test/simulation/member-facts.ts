@@ -65,6 +65,7 @@ function latchOf({ name, claim, latch, noted, proof, tls, uncompared }: SimMembe
     started: latch.started ? '2023-11-14T22:13:20Z' : undefined,
     removed: latch.removed,
     data: latch.data,
+    memberRole: latch.memberRole,
     checkedContainer: checkedContainerOf(name, uncompared),
     ...parseNotes((note) => (note === 'restored' || note === 'lastEntry' ? latch[note] : undefined)),
   });

@@ -52,7 +52,7 @@ const ownKeys = new WeakMap<SimMember, string>();
 export function memberKey(m: SimMember): string {
   const known = ownKeys.get(m);
   if (known !== undefined) return known;
-  const { placed, id, started, removed, data, restored, lastEntry } = m.latch;
+  const { placed, id, started, removed, data, memberRole, restored, lastEntry } = m.latch;
   const flags = [
     m.unchecked,
     m.uncompared,
@@ -76,6 +76,7 @@ export function memberKey(m: SimMember): string {
     id,
     removed,
     data,
+    memberRole,
     restored,
     lastEntry,
     m.restorePod,

@@ -236,6 +236,7 @@ export interface SimLatch {
   readonly started: boolean;
   readonly removed: RemovalReason | undefined;
   readonly data: Latch['data'];
+  readonly memberRole: Latch['memberRole'];
   /** The text of the note. */
   readonly restored: string | undefined;
   /** The text of the note. */
@@ -254,6 +255,7 @@ export const noLatch: SimLatch = {
   started: false,
   removed: undefined,
   data: undefined,
+  memberRole: undefined,
   restored: undefined,
   lastEntry: undefined,
 };

@@ -33,16 +33,19 @@ export const neverJoined = (m: ObservedMember): boolean => m.listed?.name === ''
 export function presumedVoters(o: Observed): readonly ObservedMember[] {
   if (o.membership.known) return o.members.filter(isVoter);
   return o.members.filter(
-    (m) => (hasStarted(m) || m.ticket?.voided === true) && !isFormerMember(o, m) && !isLabeledLearner(m),
+    (m) => (hasStarted(m) || m.ticket?.voided === true) && !isFormerMember(o, m) && !isPresumedLearner(m),
   );
 }
 
 /**
- * Whether the member is a learner by the label of its Pod. A voter that the operator is removing has the same label.
- * After a promotion, the member knows it before its label says so.
+ * Whether the member is a learner, as far as that is known without a membership list. Any sign of a vote wins: a
+ * recovery would overlook the writes of a voter. An earlier release promotes without the note, and a voter that the
+ * operator is removing has the label of a learner.
  */
-const isLabeledLearner = ({ pod, answer, latch: { removed } }: ObservedMember): boolean =>
-  pod?.role === 'learner' && !isVoterRemoval(removed) && !(answer.reachable && !answer.isLearner);
+function isPresumedLearner({ pod, answer, latch: { memberRole, removed } }: ObservedMember): boolean {
+  if (memberRole === 'Voter' || isVoterRemoval(removed) || (answer.reachable && !answer.isLearner)) return false;
+  return pod === undefined ? memberRole === 'Learner' : pod.role === 'learner';
+}
 
 /**
  * A voter is healthy if it answers linearizable reads: it is connected to a quorum. A learner is healthy if it knows a

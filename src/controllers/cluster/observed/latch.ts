@@ -20,6 +20,11 @@ export interface Latch {
   readonly volumeUID?: string;
   /** RFC 3339: when the operator first saw the member run. From then on its data can have confirmed writes. */
   readonly started?: string;
+  /**
+   * Of a member that has joined as a learner. `Voter` is written before the promotion, so the member can still be a
+   * learner. Absent on first members, and on PVCs of earlier releases.
+   */
+  readonly memberRole?: 'Learner' | 'Voter';
   /** UID of the Pod in which the member has caught up as a learner. Only where it must restart before its promotion. */
   readonly joinPodUID?: string;
   /** The last etcd version that the operator gave the member. */
@@ -213,6 +218,7 @@ const noteFormats: { readonly [K in keyof Notes]: NoteFormat<Notes[K]> } = {
   claimUID: text,
   volumeUID: text,
   started: text,
+  memberRole: oneOf('Learner', 'Voter'),
   version: text,
   rolledBackFrom: text,
   raftSnapshot: text,

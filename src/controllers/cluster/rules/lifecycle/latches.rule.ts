@@ -4,7 +4,7 @@ import { rfc3339 } from '../../../../values/time.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { awaits } from '../../assess/diagnosis/server.ts';
 import { hasStarted, isFormerMember, latchedClusterID } from '../../assess/identity.ts';
-import { formatMemberNames } from '../../assess/members.ts';
+import { formatMemberNames, isLearner, voters } from '../../assess/members.ts';
 import { firstStartNoteOf, lacksBootCheck } from '../../assess/integrity/starts.ts';
 import { votersAfterGoodRollback } from '../../assess/versions/rollback.ts';
 import type { Latch } from '../../observed/latch.ts';
@@ -21,7 +21,8 @@ export const latchesRule: Rule = {
   name: 'latches',
   does: 'Notes on each PVC which member runs on it. After that, the member can no longer start on another disk.',
   avoids: 'A container restarts on an empty disk and forgets writes that were acknowledged.',
-  decide: (o) => stallOnForeignClusterID(o) ?? latchAndVoid(o) ?? notifyKubelets(o) ?? clearRollbacks(o),
+  decide: (o) =>
+    stallOnForeignClusterID(o) ?? latchAndVoid(o) ?? notifyKubelets(o) ?? latchPromotions(o) ?? clearRollbacks(o),
 };
 
 function stallOnForeignClusterID(o: Observed): RuleVerdict | undefined {
@@ -81,7 +82,20 @@ function latchStarted(o: Observed, m: ObservedMember): Step[] {
   const identity = confirmedIdentityOf(o, m);
   if (identity === undefined) return [];
   // A first start has no old data to compare, except that of a restore.
-  return latchStep(m, { ...identity, started: rfc3339(o.now), ...(lacksBootCheck(o, m) ? {} : firstStartNoteOf(m)) });
+  const compared = lacksBootCheck(o, m) ? {} : firstStartNoteOf(m);
+  const role = isLearner(m) && m.claim !== undefined ? ({ memberRole: 'Learner' } as const) : {};
+  return latchStep(m, { ...identity, started: rfc3339(o.now), ...compared, ...role });
+}
+
+/** Corrects the note of a learner that a person or an earlier release has promoted. */
+function latchPromotions(o: Observed): RuleVerdict | undefined {
+  const promoted = voters(o).filter(({ latch }) => latch.memberRole === 'Learner');
+  const steps = promoted.flatMap((m) => latchStep(m, { memberRole: 'Voter' }));
+  return actIfAny(
+    'RecordingMembers',
+    `The operator records that these members vote: ${formatMemberNames(promoted)}.`,
+    steps,
+  );
 }
 
 /**

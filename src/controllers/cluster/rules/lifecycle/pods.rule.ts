@@ -161,7 +161,8 @@ const isQuotaHeldByLearner = (o: Observed): boolean =>
 
 /** The role label of a new Pod. The members of a standby are voters from the start. */
 const initialRoleOf = (m: ObservedMember): Role =>
-  m.listed?.isLearner === false || (m.listed === undefined && (hasStarted(m) || m.latch.standby !== undefined))
+  m.listed?.isLearner === false ||
+  (m.listed === undefined && m.latch.memberRole !== 'Learner' && (hasStarted(m) || m.latch.standby !== undefined))
     ? 'voter'
     : 'learner';
 

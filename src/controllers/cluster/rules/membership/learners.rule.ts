@@ -241,11 +241,13 @@ function promoteLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined
   const via = leaderOf(o)?.name;
   if (via === undefined || m.listed === undefined)
     return wait('WaitingForLeader', `The learner ${m.name} cannot become a voter yet, because ${noLeaderMessage(o)}.`);
-  // Without a quorum, only the label says that a member which serves no clients is a voter.
+  // Without a quorum, only this note says that the member can have writes which no other voter has.
+  const note = m.claim === undefined || m.latch.memberRole === 'Voter' ? [] : latchStep(m, { memberRole: 'Voter' });
+  // An earlier release reads only the label.
   const label = isHealthy(m) ? [] : setRole(m, 'voter');
-  return act(
+  return actIfAny(
     'PromotingLearner',
     `The operator makes ${m.name} a voter. The cluster then has ${String(voterCount(o) + 1)} voters.`,
-    [{ kind: 'Promote', member: m.name, memberID: m.listed.id, via }, ...label],
+    [...note, { kind: 'Promote', member: m.name, memberID: m.listed.id, via }, ...label],
   );
 }

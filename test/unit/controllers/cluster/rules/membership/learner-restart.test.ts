@@ -28,7 +28,11 @@ const caughtUpBeside = (other: MemberModifier, ...modifiers: readonly MemberModi
   );
 const caughtUp = (...modifiers: readonly MemberModifier[]) => caughtUpBeside(latched(), ...modifiers);
 const recorded = latched({ joinPodUID: 'first' });
-const promoted = { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ccccc'] } as const;
+const promoted = {
+  kind: 'act',
+  reason: 'PromotingLearner',
+  steps: ['Latch shop-ccccc', 'Promote shop-ccccc'],
+} as const;
 
 testRuleTable(learnersRule, {
   'the Pod is recorded before it is deleted': {
@@ -54,7 +58,7 @@ testRuleTable(learnersRule, {
     given: withSpec({ storage: { ...observed().cluster.spec.storage, medium: 'Memory', updatePolicy: 'Replace' } })(
       caughtUp(inMemory()),
     ),
-    expected: promoted,
+    expected: { ...promoted, steps: ['Promote shop-ccccc'] },
   },
   'no restart without authentication': {
     given: withStatus({ auth: { enabled: false } })(caughtUp()),

@@ -60,7 +60,11 @@ const secondStarted = (agoMs: number) =>
 testRuleTable(learnersRule, {
   'beside two voters, a learner votes before it serves': {
     given: besideTwoVoters(),
-    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ccccc', 'SetRole shop-ccccc'] },
+    expected: {
+      kind: 'act',
+      reason: 'PromotingLearner',
+      steps: ['Latch shop-ccccc', 'Promote shop-ccccc', 'SetRole shop-ccccc'],
+    },
   },
   'beside a voter with suspect data, a learner serves before it votes': {
     given: besideTwoVoters(latch({ data: 'Differs' })),
@@ -79,11 +83,11 @@ testRuleTable(learnersRule, {
   },
   'a second voter is promoted five seconds after its start': {
     given: secondStarted(5_000),
-    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Latch shop-bbbbb', 'Promote shop-bbbbb'] },
   },
   'a node whose clock is far ahead does not delay the second voter': {
     given: secondStarted(-60_000),
-    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Latch shop-bbbbb', 'Promote shop-bbbbb'] },
   },
   'no learner': {
     given: observed(),
@@ -165,7 +169,7 @@ testRuleTable(learnersRule, {
       members(member('a', voter(), connectedTo('b')), member('b', learner()), member('c', awaitingTicket())),
       previousLearnerLag('b', 0),
     ),
-    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Latch shop-bbbbb', 'Promote shop-bbbbb'] },
   },
   'with two of three voters healthy, a fourth voter would put quorum at risk': {
     given: observed(
@@ -188,7 +192,7 @@ testRuleTable(learnersRule, {
       members(member('a', voter()), member('b', voter()), member('c', learner())),
       previousLearnerLag('c', 0),
     ),
-    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ccccc'] },
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Latch shop-ccccc', 'Promote shop-ccccc'] },
   },
   'a fourth voter is added when all three are healthy': {
     given: observed(
@@ -201,7 +205,7 @@ testRuleTable(learnersRule, {
       ),
       previousLearnerLag('d', 300),
     ),
-    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Latch shop-ddddd', 'Promote shop-ddddd'] },
   },
 });
 
