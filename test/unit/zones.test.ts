@@ -56,7 +56,7 @@ const zones: Readonly<Record<string, Zone>> = {
   [`${cluster}/desired`]: { imports: [...objects, ...agent, 'src/process'], pure: true },
   [`${cluster}/observed`]: { imports: [...objects, ...agent, 'src/process', `${cluster}/desired`], pure: true },
   [`${cluster}/assess`]: { imports: records, pure: true },
-  [`${cluster}/observe`]: { imports: [...records, `${cluster}/assess`, 'src/controllers/shared'] },
+  [`${cluster}/observe`]: { imports: [...records, `${cluster}/assess`, 'src/controllers/shared', 'src/pki'] },
   [`${cluster}/steps`]: { imports: [...records, `${cluster}/assess`], pure: true },
   [`${cluster}/rules`]: { imports: belowRules, pure: true },
   ...Object.fromEntries(

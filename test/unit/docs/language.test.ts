@@ -3,8 +3,11 @@ import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { lintText } from '../../support/wording.ts';
 
-/** The value in a template, with up to one level of braces and templates inside. */
-const value = /\$\{(?:[^`{}]|`[^`]*`|\{[^{}]*\})*\}/g;
+/** Braces with templates, and with up to `depth` more levels of braces inside. */
+const braces = (depth: number): string => `\\{(?:[^\`{}]|\`[^\`]*\`${depth === 0 ? '' : `|${braces(depth - 1)}`})*\\}`;
+
+/** The value in a template. */
+const value = new RegExp(`\\$${braces(4)}`, 'g');
 
 /** A comment, or a literal between single quotes, double quotes or backticks. */
 const token = new RegExp(

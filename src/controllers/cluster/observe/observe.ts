@@ -14,7 +14,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { readClock, type WallClock } from '../../../kube/operator-clock.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
 import { findAuthNotes } from '../observed/auth/auth.ts';
-import { findTrustedCAs, withoutInvalidBundles } from '../observed/certificates.ts';
+import { findTrustedCAs } from '../observed/certificates.ts';
 import type { Observed } from '../observed/observed.ts';
 import { requestedRestart } from '../observed/operation.ts';
 import { requestedRestore } from '../observed/restore/restore.ts';
@@ -35,6 +35,7 @@ import { observeRestoreProgress } from './restore/progress.ts';
 import type { Sources, ObservationContext } from './sources.ts';
 import { observeFence } from './standby/fence.ts';
 import { observeGrants } from './auth/grants.ts';
+import { withoutInvalidBundles } from './invalid-cas.ts';
 import { foreignMembers, hasClusterUID, joinMembers, joinSuccessor, retainedObjects, nameConflictsOf } from './join.ts';
 import {
   deniedOrThrow,

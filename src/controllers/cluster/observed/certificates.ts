@@ -5,9 +5,7 @@ import { parseRotationNotice, type RotationNotice } from '../../../crd/helpers/r
 import { annotations } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
-import { isInvalidCA } from '../../../pki/authority.ts';
-import { parseCertificateBundle } from '../../../pki/certificate.ts';
-import { parseTimeMs, type ClockReading } from '../../../values/time.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import type { Authorities } from '../desired/tls.ts';
 
 /** The CAs that members trust, and the state that the certificate controller reports. */
@@ -45,21 +43,6 @@ export function findTrustedCAs(cluster: string, configMaps: readonly ConfigMap[]
     ...(refusedCA ? { refusedCA } : {}),
     ...parseCertificateAnnotations(notes),
   };
-}
-
-/**
- * A bundle without any valid CA counts as missing, so new Pods wait for the next CA. A member that started with such a
- * bundle would need a restart, and the operator could not reach it.
- */
-export function withoutInvalidBundles(found: Certificates, clock: ClockReading): Certificates {
-  const { endsAt = Infinity, trustingSince = 0 } = found;
-  // Spares each observation the parsing.
-  if (trustingSince <= clock.now && clock.now < endsAt) return found;
-  const validOf = (bundle: string) => {
-    const all = parseCertificateBundle(bundle);
-    return all.length > 0 && all.every((ca) => isInvalidCA(ca, clock)) ? '' : bundle;
-  };
-  return { ...found, peer: validOf(found.peer), client: validOf(found.client) };
 }
 
 /** Reads the expiry and the problems that the certificate controller reports in annotations of the trust ConfigMap. */
