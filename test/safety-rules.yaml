@@ -831,6 +831,7 @@ test/unit/controllers/user/secret.test.ts:
   - an EtcdUser gets no certificate of a CA that members do not trust
   - the hour of a former password begins only when the Secret has the next one
 test/unit/controllers/schedule/clocks.test.ts:
+  - a misdated snapshot does not count when its date has come
   - a snapshot that is dated in the future expires no other, and hides no failure
   - retention keeps the highest revision of each etcd cluster
   - retention deletes only what has expired by both clocks

@@ -179,6 +179,8 @@ export const annotations = {
   origin: `${group}/origin`,
   /** On a complete EtcdSnapshot: since when the store lacks its data, as the recorder of its cluster has found. */
   dataMissing: `${group}/data-missing`,
+  /** On a finished EtcdSnapshot: when its date was seen to lie in the future. That date is no evidence, also later. */
+  misdated: `${group}/misdated`,
   /** On an EtcdUser: each new text rotates the credentials. Users set it. */
   replaceLogin: `${group}/replace-login`,
   /** On the Secret of an EtcdUser: `status.replacements`, when its credentials were written. */
@@ -210,6 +212,9 @@ export const isCARotationHeld = ({ metadata }: KubeObject): boolean =>
 /** Whether an EtcdSnapshot is annotated as having no data in the store any more. */
 export const isDataMissing = ({ metadata }: KubeObject): boolean =>
   metadata?.annotations?.[annotations.dataMissing] !== undefined;
+
+export const isMarkedAsMisdated = ({ metadata }: KubeObject): boolean =>
+  metadata?.annotations?.[annotations.misdated] !== undefined;
 
 /** Whether the operator has created the EtcdSnapshot as a base of a continuous backup. */
 export const isHistoryBase = ({ metadata }: KubeObject): boolean => metadata?.labels?.[labels.baseOf] !== undefined;

@@ -28,11 +28,14 @@ export interface RetentionCandidate {
   readonly verified: boolean;
   /** A person asked to keep it. */
   readonly keep: boolean;
+  /** Its date once lay in the future, so a clock was wrong then or when it was taken. */
+  readonly wasMisdated?: boolean;
 }
 
 /**
  * The names of the snapshots to delete, the oldest first. A policy without numbers keeps all until `maxAge`. A snapshot
- * that is dated in the future stays, and does not count: each new one would look old beside it.
+ * that is dated in the future stays, and does not count: each new one would look old beside it. When that date has come,
+ * it can expire, but it still displaces no snapshot with a reliable date.
  */
 export function expiredSnapshotNames(
   snapshots: readonly RetentionCandidate[],
@@ -43,13 +46,25 @@ export function expiredSnapshotNames(
   const newestFirst = snapshots
     .filter(({ at }) => !isInFuture(at, now))
     .toSorted((a, b) => b.at - a.at || (a.name < b.name ? 1 : -1));
+  const reliable = newestFirst.filter(({ wasMisdated }) => wasMisdated !== true);
+  const amongReliable = expiredAmong(reliable, policy, timeZone);
+  const amongAll = reliable.length === newestFirst.length ? [] : expiredAmong(newestFirst, policy, timeZone);
+  const expired = new Set([...amongReliable, ...amongAll.filter(({ wasMisdated }) => wasMisdated)]);
+  return newestFirst
+    .filter((snapshot) => expired.has(snapshot))
+    .map(({ name }) => name)
+    .toReversed();
+}
+
+function expiredAmong(
+  newestFirst: readonly RetentionCandidate[],
+  policy: SnapshotRetentionPolicy,
+  timeZone: string,
+): readonly RetentionCandidate[] {
   const always = new Set([...newestOfEachOrigin(newestFirst), ...newestFirst.filter(({ keep }) => keep)]);
   const counted = new Set(keptByCounts(policy, timeZone, newestFirst));
   const oldest = (newestFirst[0]?.at ?? 0) - maxAgeMs(policy);
-  return newestFirst
-    .filter((snapshot) => !always.has(snapshot) && (!counted.has(snapshot) || snapshot.at < oldest))
-    .map(({ name }) => name)
-    .toReversed();
+  return newestFirst.filter((snapshot) => !always.has(snapshot) && (!counted.has(snapshot) || snapshot.at < oldest));
 }
 
 /**

@@ -69,9 +69,13 @@ export const timeSince = (now: number, ...times: readonly number[]): number => n
 export const sinceOrNow = (since: string | undefined, now: number): string =>
   since === undefined || isInFuture(parseTimeMs(since), now) ? rfc3339(now) : since;
 
+/** Whether work that is dated `at` was done for a request. Work that is dated in the future can be older. */
+export const isDoneSince = (at: number, askedAt: number, now: number): boolean =>
+  isCreatedAfter(at, askedAt) && !isInFuture(at, now);
+
 /** Whether the object is younger than `creationGraceMs`. False if the time is unknown. */
 export const isJustCreated = (creationTimestamp: string | undefined, now: number): boolean =>
-  now - parseTimeMs(creationTimestamp ?? '') < creationGraceMs;
+  timeSince(now, parseTimeMs(creationTimestamp ?? '')) < creationGraceMs;
 
 /** Regular expression for time zone names that Go accepts, but that stand for no place. Earlier CRDs stored them. */
 export const machineZonePattern = '^(Local|localtime|posixrules|Factory)$';

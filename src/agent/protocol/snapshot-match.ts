@@ -47,6 +47,8 @@ export const olderWithHigherRevision = <T extends ClusterRevision>([newest, ...o
 /** What orders snapshots. */
 export interface DatedRevision extends ClusterRevision {
   readonly startTime: string;
+  /** Its date once lay in the future. Only an EtcdSnapshot records that. */
+  readonly wasMisdated?: boolean;
 }
 
 export const datedRevisionOf = ({ cluster, revision, startTime }: SnapshotManifest): DatedRevision => ({
@@ -59,15 +61,17 @@ export const hasFutureDate = ({ startTime }: DatedRevision, now: number): boolea
   isInFuture(parseTimeMs(startTime), now);
 
 /**
- * Moves each snapshot that is dated in the future behind the higher revisions of its etcd cluster. It is not left out:
+ * Moves each snapshot that is or was dated in the future behind the higher revisions of its etcd cluster. It is not left out:
  * it can have the newest data, and the clock of the reader can be the wrong one.
  */
 export function demoteFutureDates<T>(newestFirst: readonly T[], factsOf: (one: T) => DatedRevision, now: number): T[] {
-  const ordered = newestFirst.filter((one) => !hasFutureDate(factsOf(one), now));
-  for (const one of newestFirst.filter((each) => hasFutureDate(factsOf(each), now)).toReversed()) {
-    const { clusterID, revision } = factsOf(one);
+  const isUnreliable = (facts: DatedRevision): boolean => facts.wasMisdated === true || hasFutureDate(facts, now);
+  const ordered = newestFirst.filter((one) => !isUnreliable(factsOf(one)));
+  for (const one of newestFirst.filter((each) => isUnreliable(factsOf(each))).toReversed()) {
+    const { clusterID, revision, startTime } = factsOf(one);
     const outranks = (other: DatedRevision) =>
-      other.clusterID === clusterID && BigInt(other.revision) > BigInt(revision);
+      (other.clusterID === clusterID && BigInt(other.revision) > BigInt(revision)) ||
+      (!isUnreliable(other) && parseTimeMs(other.startTime) > parseTimeMs(startTime));
     ordered.splice(ordered.findLastIndex((other) => outranks(factsOf(other))) + 1, 0, one);
   }
   return ordered;

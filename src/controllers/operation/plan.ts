@@ -5,14 +5,14 @@ import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster, MemberStatus } from '../../crd/schema/etcdcluster.ts';
 import type { OperationType } from '../../crd/schema/etcdoperation.ts';
 import { isRecreatedFromGit } from '../../crd/helpers/gitops.ts';
-import { operationIdentityOf, isOwnRestore } from '../../crd/helpers/operation-note.ts';
+import { requestTimeOf, operationIdentityOf, isOwnRestore } from '../../crd/helpers/operation-note.ts';
 import { isRestoredObject } from '../../crd/helpers/origin.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
 import { restoreReasons } from '../../crd/reasons/restore.ts';
 import { snapshotReasons } from '../../crd/reasons/snapshot.ts';
 import { describeRecoveredData } from '../../crd/helpers/restored-data.ts';
 import { durationMs } from '../../values/duration.ts';
-import { earlierTime, isJustCreated, isCreatedAfter, parseTimeMs } from '../../values/time.ts';
+import { isDoneSince, earlierTime, isJustCreated, parseTimeMs } from '../../values/time.ts';
 import { keysProgress } from './keys.ts';
 import { checkProgress } from './check.ts';
 import { whyInvalidRecoveryTarget } from './recovery-target.ts';
@@ -125,6 +125,10 @@ function planAfterCompletion({ operation, ...clock }: ObservedOperation, complet
 /** The progress of an operation that waits until a person acts. */
 const stalled = (reason: string, message: string): OperationProgress => ({ kind: 'stalled', reason, message });
 
+/** Whether work that is dated `at` came after the operation was asked for. */
+const isDoneFor = ({ operation, now }: ObservedOperation, at: number): boolean =>
+  isDoneSince(at, requestTimeOf(operationIdentityOf(operation)), now);
+
 // CheckIntegrity. The controller of clusters compares the data in its next reconcile. The status of the cluster then
 // has the result.
 
@@ -139,13 +143,9 @@ function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): Ope
  * The success of a CheckIntegrity, once the members' data hashes were compared after its creation. Undefined until
  * then.
  */
-function finishedComparison(
-  { operation: { metadata } }: ObservedOperation,
-  cluster: EtcdCluster,
-): OperationProgress | undefined {
+function finishedComparison(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   const { comparedTime = '', members = [] } = cluster.status?.integrity ?? {};
-  const asked = parseTimeMs(metadata?.creationTimestamp ?? '');
-  if (!isCreatedAfter(parseTimeMs(comparedTime), asked)) return undefined;
+  if (!isDoneFor(o, parseTimeMs(comparedTime))) return undefined;
   return { kind: 'succeeded', reason: 'Succeeded', message: formatComparison(cluster, members) };
 }
 
@@ -185,10 +185,8 @@ function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
 }
 
 /** Whether the member is healthy, and was defragmented after the operation was created. */
-const isDefragmented = (
-  { operation: { metadata } }: ObservedOperation,
-  { healthy, defragmentedTime = '' }: MemberStatus,
-): boolean => healthy && isCreatedAfter(parseTimeMs(defragmentedTime), parseTimeMs(metadata?.creationTimestamp ?? ''));
+const isDefragmented = (o: ObservedOperation, { healthy, defragmentedTime = '' }: MemberStatus): boolean =>
+  healthy && isDoneFor(o, parseTimeMs(defragmentedTime));
 
 /**
  * Whether a Defragment operation with `compact` must still wait for the NOSPACE alarm to clear: it is meant to make a
@@ -287,10 +285,9 @@ function progressOfVoters(o: ObservedOperation, cluster: EtcdCluster, voters: Me
 }
 
 /** Counts the members whose Pod is newer than a Restart operation, and those of them that are ready. */
-function countPods({ operation, pods }: ObservedOperation, members: Members) {
-  const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
-  const found = members.flatMap(({ name }) => pods[name] ?? []);
-  const restarted = found.filter(({ deleting, createdAt }) => !deleting && isCreatedAfter(createdAt, asked));
+function countPods(o: ObservedOperation, members: Members) {
+  const found = members.flatMap(({ name }) => o.pods[name] ?? []);
+  const restarted = found.filter(({ deleting, createdAt }) => !deleting && isDoneFor(o, createdAt));
   return { restarted: restarted.length, ready: restarted.filter(({ ready }) => ready).length };
 }
 

@@ -6,7 +6,7 @@ import { isRecreatedFromGit } from '../../crd/helpers/gitops.ts';
 import type { EtcdOperationStatus, OperationResult, OperationType } from '../../crd/schema/etcdoperation.ts';
 import type { Condition } from '../../crd/schema/status.ts';
 import { truncate } from '../../values/sentence.ts';
-import { rfc3339 } from '../../values/time.ts';
+import { sinceOrNow, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { foreignEndpointWarningIfUnrestricted } from '../shared/foreign-endpoint.ts';
 import type { ObservedOperation } from './observed.ts';
@@ -35,7 +35,8 @@ function progressStatus(o: ObservedOperation, plan: OperationProgress): EtcdOper
   const { operation, cluster, now } = o;
   const result = resultByKind[plan.kind];
   const isOver = result !== undefined;
-  const isWaiting = plan.kind === 'waiting';
+  const { startTime } = operation.status ?? {};
+  const isAccepted = startTime !== undefined || (cluster !== undefined && plan.kind !== 'waiting');
   const { reason } = plan;
   const message = truncate(plan.message, 4096);
   const verdicts: Record<string, ConditionState> = {
@@ -45,7 +46,7 @@ function progressStatus(o: ObservedOperation, plan: OperationProgress): EtcdOper
   };
   return withoutUndefined<EtcdOperationStatus>({
     observedGeneration: operation.metadata?.generation ?? 0,
-    startTime: operation.status?.startTime ?? (cluster === undefined || isWaiting ? undefined : rfc3339(now)),
+    startTime: isAccepted ? sinceOrNow(startTime, now) : undefined,
     completionTime: isOver ? rfc3339(now) : undefined,
     result,
     message,

@@ -2,6 +2,7 @@
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
+import { annotations } from '../../crd/labels.ts';
 import { KubeError } from '../../errors.ts';
 import type { EventContent } from '../../kube/events.ts';
 import type { Kube } from '../../kube/kube.ts';
@@ -9,6 +10,7 @@ import type { KubeObject } from '../../kube/objects.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { mergePatch } from '../../values/merge-patch.ts';
 import { splitKey } from '../../values/object-key.ts';
+import { rfc3339 } from '../../values/time.ts';
 import { watchScopesOf, startLoop, type Controller, type ControllerLoop } from '../runtime/loop.ts';
 import {
   isObjectOfKind,
@@ -100,7 +102,7 @@ function scheduleEvent(status: EtcdSnapshotSchedule['status']): EventContent | u
   return { type: problem === undefined ? 'Normal' : 'Warning', reason, message };
 }
 
-/** Executes the step of a schedule's plan, if any: creates, corrects or deletes an EtcdSnapshot. */
+/** Executes the step of a schedule's plan, if any. */
 async function actOnSchedule(
   { kube, mayWrite }: GuardedWriter,
   schedule: EtcdSnapshotSchedule,
@@ -111,10 +113,15 @@ async function actOnSchedule(
   await executeScheduleStep(kube, schedule, step);
 }
 
-/** Executes one write for an EtcdSnapshotSchedule: creates, corrects or deletes an EtcdSnapshot. */
+/** Executes one write for an EtcdSnapshotSchedule: creates, corrects, marks or deletes an EtcdSnapshot. */
 async function executeScheduleStep(kube: Kube, schedule: EtcdSnapshotSchedule, step: ScheduleStep): Promise<void> {
-  if (step.kind === 'create') return createOnce(kube, buildScheduledSnapshot(schedule, step.due));
+  if (step.kind === 'create') return createOnce(kube, buildScheduledSnapshot(schedule, step.nameTime));
   const { namespace = '', name = '', uid = '', resourceVersion = '' } = step.snapshot.metadata ?? {};
+  if (step.kind === 'mark') {
+    const metadata = { uid, annotations: { [annotations.misdated]: rfc3339(step.seenAt) } };
+    await kube.patch(etcdSnapshots, { namespace, name }, { metadata });
+    return;
+  }
   if (step.kind === 'correct') {
     const spec = mergePatch(step.snapshot.spec, buildScheduledSnapshot(schedule, 0).spec);
     await kube.patch(etcdSnapshots, { namespace, name }, { metadata: { uid, resourceVersion }, spec });

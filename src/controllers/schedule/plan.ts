@@ -9,9 +9,11 @@ import type { KubeError } from '../../errors.ts';
 import { previousCronTimes, nextCronTime } from '../../values/cron.ts';
 import { durationMs } from '../../values/duration.ts';
 import { latestPastTime, timeSince, isCreatedAfter, isMachineZone, parseTimeMs } from '../../values/time.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
 import { restrictionsOf, violationOf } from '../../crd/helpers/destination-policy.ts';
 import { destinationOf, hasLostClaim, nextClaimOf } from './claims.ts';
 import type { ObservedSchedule } from './observed.ts';
+import { minuteMs, nameTimeOf } from './run-names.ts';
 import { scheduledSnapshotName } from './snapshot-of.ts';
 import {
   activeSnapshots,
@@ -19,13 +21,15 @@ import {
   lastFinishedSnapshot,
   newestGoodSnapshots,
   findOutdatedSnapshot,
+  findUnmarkedMisdated,
   snapshotsToDelete,
   activeSnapshotProblem,
 } from './snapshots.ts';
 
-/** The next write for a schedule. `due`: milliseconds since the epoch. */
+/** The next write for a schedule. Times are milliseconds since the epoch. */
 export type ScheduleStep =
-  | { readonly kind: 'create'; readonly due: number }
+  | { readonly kind: 'create'; readonly due: number; readonly nameTime: number }
+  | { readonly kind: 'mark'; readonly snapshot: EtcdSnapshot; readonly seenAt: number }
   | { readonly kind: 'correct' | 'delete'; readonly snapshot: EtcdSnapshot };
 
 /** What a reconcile decides for an EtcdSnapshotSchedule: its state, its next run, and at most one write. */
@@ -53,7 +57,8 @@ export function planSchedule(o: ObservedSchedule): SchedulePlan {
     return { state: 'stalled', reason: 'ClusterNotFound', message };
   }
   const rest = spec.suspend ? withStandardMessage('Suspended') : whyNoData(o.cluster);
-  if (rest !== undefined) return { state: 'ready', ...rest };
+  if (rest !== undefined)
+    return { state: 'ready', ...rest, ...withoutUndefined<Pick<SchedulePlan, 'step'>>({ step: markStep(o) }) };
   return planIfRestricted(o, o.cluster) ?? withZoneAdvice(o, planActiveSchedule(o));
 }
 
@@ -105,13 +110,27 @@ function planActiveSchedule(o: ObservedSchedule): SchedulePlan {
   return { state: 'ready', ...withStandardMessage('WaitingForSnapshot'), next: due };
 }
 
-/** A schedule's next write: corrects an outdated snapshot, creates the one that is due, or deletes an old one. */
+/** A schedule's next write: corrects an outdated snapshot, creates the one that is due, or marks or deletes one. */
 function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | undefined {
   const outdated = findOutdatedSnapshot(o);
   if (outdated !== undefined) return { kind: 'correct', snapshot: outdated };
+  return createStep(o, due) ?? markStep(o) ?? deleteStep(o);
+}
+
+function createStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | undefined {
+  if (due === undefined) return undefined;
   const [running] = activeSnapshots(o);
-  if (due !== undefined && (running === undefined || isOfRun(o, running, due))) return { kind: 'create', due };
-  // Also while a run waits: on a full volume, the running snapshot needs that space.
+  const nameTime = nameTimeOf(o, due);
+  return running === undefined || isOfRun(o, running, nameTime) ? { kind: 'create', due, nameTime } : undefined;
+}
+
+function markStep(o: ObservedSchedule): ScheduleStep | undefined {
+  const snapshot = findUnmarkedMisdated(o);
+  return snapshot && { kind: 'mark', snapshot, seenAt: o.now };
+}
+
+/** Also while a run waits: on a full volume, the running snapshot needs that space. */
+function deleteStep(o: ObservedSchedule): ScheduleStep | undefined {
   const [old] = snapshotsToDelete(o);
   return old === undefined || isDeleting(o) ? undefined : { kind: 'delete', snapshot: old };
 }
@@ -164,7 +183,8 @@ function immediateRun(o: ObservedSchedule): number | undefined {
 function runForNewClaim(o: ObservedSchedule): number | undefined {
   const claim = nextClaimOf(o);
   if (typeof claim !== 'object' || newestGoodSnapshots(o).good !== undefined) return undefined;
-  if ((lastRun(o) ?? 0) >= claim.createdAt || !o.snapshots.some((each) => hasLostClaim(o, each))) return undefined;
+  if ((lastRun(o) ?? 0) >= latestPastTime(o.now, claim.createdAt) || !o.snapshots.some((each) => hasLostClaim(o, each)))
+    return undefined;
   return o.snapshots.some((each) => isOfRun(o, each, o.now)) ? o.now - (o.now % minuteMs) + minuteMs : o.now;
 }
 
@@ -178,8 +198,6 @@ function firstFreeRun(o: ObservedSchedule, due: number): number {
   const isTaken = o.snapshots.some((snapshot) => isOfRun(o, snapshot, due) && isOlder(snapshot));
   return isTaken ? firstFreeRun(o, due - (due % minuteMs) + minuteMs) : due;
 }
-
-const minuteMs = 60_000;
 
 /** When the schedule was created, in milliseconds since the epoch. */
 const createdAt = ({ schedule: { metadata } }: ObservedSchedule): number =>

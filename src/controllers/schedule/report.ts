@@ -3,7 +3,7 @@ import { type ConditionState, buildCondition } from '../../crd/conditions.ts';
 import { healthConditions, type HealthConditions } from '../../crd/health.ts';
 import type { EtcdSnapshotScheduleStatus } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { retryingMessage } from '../../values/sentence.ts';
-import { rfc3339 } from '../../values/time.ts';
+import { sinceOrNow, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { isMisdated, snapshotTakenAt } from '../shared/bases.ts';
 import { deletionFailureOf } from '../../crd/helpers/failing-deletions.ts';
@@ -35,7 +35,7 @@ export function reportSchedule(o: ObservedSchedule, plan: SchedulePlan): EtcdSna
 function misdatedSnapshotWarning({ snapshots, now }: ObservedSchedule): { readonly ClockSkew?: ConditionState } {
   const misdated = snapshots.find((snapshot) => isMisdated(snapshot, now));
   if (misdated === undefined) return {};
-  const message = `EtcdSnapshot ${misdated.metadata?.name ?? ''} stays, and does not count: it has the future date ${rfc3339(snapshotTakenAt(misdated))}. If the clocks are right now, delete it.`;
+  const message = `EtcdSnapshot ${misdated.metadata?.name ?? ''} stays, and does not count: it has the future date ${rfc3339(snapshotTakenAt(misdated))}. If the clocks are right now, you can delete it.`;
   return { ClockSkew: { status: 'True', reason: 'ClockSkew', message } };
 }
 
@@ -52,9 +52,15 @@ function failingDeletionsWarning({ deleting = [] }: ObservedSchedule): { readonl
   return { DeletionFailing: { status: 'True', reason: last.reason, message } };
 }
 
-/** `status.lastScheduleTime` of a schedule: when the run was due that this plan creates, or else the earlier value. */
-const lastScheduleTime = ({ schedule }: ObservedSchedule, { step, refusal }: SchedulePlan): string | undefined =>
-  step?.kind === 'create' && refusal === undefined ? rfc3339(step.due) : schedule.status?.lastScheduleTime;
+/**
+ * `status.lastScheduleTime` of a schedule: when the run was due that this plan creates, or else the earlier value. A
+ * time in the future would cancel the run of that date.
+ */
+function lastScheduleTime({ schedule, now }: ObservedSchedule, { step, refusal }: SchedulePlan): string | undefined {
+  if (step?.kind === 'create' && refusal === undefined) return rfc3339(step.due);
+  const before = schedule.status?.lastScheduleTime;
+  return before && sinceOrNow(before, now);
+}
 
 /** A schedule's status fields about the newest good snapshot, and the newest verified one. */
 function lastSnapshotFields(o: ObservedSchedule) {

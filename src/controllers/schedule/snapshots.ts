@@ -3,7 +3,7 @@ import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { stallOf } from '../../crd/health.ts';
 import { natureOf } from '../../crd/reasons.ts';
-import { isDataMissing, labels, isHistoryBase } from '../../crd/labels.ts';
+import { isMarkedAsMisdated, isDataMissing, labels, isHistoryBase } from '../../crd/labels.ts';
 import { isMarkedForRediscovery, needsRediscovery } from '../../crd/helpers/origin.ts';
 import { expiredSnapshotNames, type RetentionCandidate } from '../../values/retention.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
@@ -29,9 +29,22 @@ export const hasFailedVerification = ({ status }: EtcdSnapshot): boolean =>
 const newestFirst = (snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] =>
   snapshots.toSorted((a, b) => snapshotTakenAt(b) - snapshotTakenAt(a));
 
+/** Whether the snapshot's date lies in the future, or once did. */
+export const hasUnreliableDate = (snapshot: EtcdSnapshot, now: number): boolean =>
+  isMarkedAsMisdated(snapshot) || isMisdated(snapshot, now);
+
+/**
+ * The finished snapshot that is dated in the future, and not marked yet, whose date comes first. After that date,
+ * nothing else would show that it is wrong.
+ */
+export const findUnmarkedMisdated = ({ snapshots, others, now }: ObservedSchedule): EtcdSnapshot | undefined =>
+  newestFirst([...snapshots, ...others].filter((each) => isMisdated(each, now))).findLast(
+    (each) => (isComplete(each) || isFailed(each)) && !isMarkedAsMisdated(each),
+  );
+
 /** The snapshots whose age is known, the newest first. */
 const datedNewestFirst = (snapshots: readonly EtcdSnapshot[], now: number): readonly EtcdSnapshot[] =>
-  newestFirst(snapshots.filter((snapshot) => !isMisdated(snapshot, now)));
+  newestFirst(snapshots.filter((snapshot) => !hasUnreliableDate(snapshot, now)));
 
 /**
  * The snapshots that count as runs. One that came back from a backup, and has not found its data, holds up no run and
@@ -129,7 +142,9 @@ export function snapshotsToDelete(o: ObservedSchedule): readonly EtcdSnapshot[] 
     spec.timeZone ?? 'UTC',
     now,
   );
-  const failures = datedNewestFirst(snapshots, now).filter((snapshot) => isFailedRun(snapshot) && !isKept(snapshot));
+  const failures = newestFirst(snapshots)
+    .filter((snapshot) => isFailedRun(snapshot) && !isKept(snapshot) && !isMisdated(snapshot, now))
+    .toSorted((a, b) => Number(isMarkedAsMisdated(a)) - Number(isMarkedAsMisdated(b)));
   const byName = new Map(snapshots.map((snapshot) => [snapshot.metadata?.name, snapshot]));
   return [
     ...names.flatMap((name) => byName.get(name) ?? []),
@@ -151,6 +166,7 @@ const toRetentionEntry = (snapshot: EtcdSnapshot): RetentionCandidate => ({
   revision: Number(snapshot.status?.revision ?? 0),
   verified: isVerified(snapshot),
   keep: isKept(snapshot),
+  wasMisdated: isMarkedAsMisdated(snapshot),
 });
 
 /** Whether the EtcdSnapshot has the keep label, which exempts it from retention. */

@@ -2,6 +2,7 @@
 // notes say when. Pure.
 // Danger avoided: a certificate of a cluster without authentication opens everything. So there is no Secret before etcd
 // checks its users.
+import { earlierTime } from '../../values/time.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { specDefaults } from '../../crd/gen/defaults.ts';
 import type { GrantedState, PasswordGeneration } from '../../crd/helpers/grants.ts';
@@ -192,7 +193,7 @@ function wantedCertificate(
   const { now, access, secret } = o;
   if (offer.authorities === '') return undefined;
   const kept = secret?.replacements === replacements ? secret.certificate : undefined;
-  if (offer.issuer === undefined) return now < (kept?.endsAt ?? 0) ? 'Keep' : undefined;
+  if (offer.issuer === undefined) return earlierTime(o) < (kept?.endsAt ?? 0) ? 'Keep' : undefined;
   const { duration, renewBefore } = lifetimesOf(offer.cluster);
   const wanted = { issuer: offer.issuer.subject, issuerEndsAt: offer.issuer.endsAt, names: [], renewBefore };
   if (renewalReasonOf(kept, wanted, now) === undefined) return 'Keep';

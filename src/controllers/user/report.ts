@@ -6,7 +6,7 @@ import { healthConditions, pendingHealthOf, timeReconcilingMs, type HealthCondit
 import type { EtcdUserStatus } from '../../crd/schema/etcduser.ts';
 import { passwordOverlapMs } from '../../crd/helpers/grants.ts';
 import { hash } from '../../values/hash.ts';
-import { parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { isInFuture, parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { ObservedUser, ObservedUserSecret } from './observed.ts';
 import { replacementRequestOf, type UserPlan } from './plan.ts';
@@ -94,7 +94,8 @@ function formerLoginExpiry(o: ObservedUser, secret: ObservedUserSecret): number 
 /** When an EtcdUser's previous password stops working after a rotation. Undefined if there is none. */
 function formerPasswordExpiry({ offer, now }: ObservedUser, isShown: boolean, known?: number): number | undefined {
   if (offer?.grant?.given?.former === undefined) return undefined;
-  return isShown && known !== undefined ? known : now + passwordOverlapMs;
+  const latest = now + passwordOverlapMs;
+  return isShown && known !== undefined && !isInFuture(known, latest) ? known : latest;
 }
 
 /** The conditions Ready, Reconciling and Stalled of an EtcdUser. */

@@ -2,7 +2,7 @@
 // Danger avoided: an operation is deleted and applied again with another spec, and the new one gets the work or the
 // result of the old one.
 import { deepEqual } from '../../values/deep-equal.ts';
-import { isCreatedAfter, parseTimeMs } from '../../values/time.ts';
+import { isInFuture, isCreatedAfter, parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { EtcdOperation } from '../schema/etcdoperation.ts';
 import type { Restore } from '../schema/restore.ts';
@@ -28,6 +28,13 @@ export const operationIdentityOf = ({ metadata, status }: EtcdOperation): Operat
   createdAt: parseTimeMs(metadata?.creationTimestamp ?? ''),
   ...(status?.startTime === undefined ? {} : { acceptedAt: parseTimeMs(status.startTime) }),
 });
+
+/**
+ * Since when work counts for an operation: since its creation, unless a clock was ahead then. Its acceptance, which
+ * begins again after a correction of the clock, is then the earlier time.
+ */
+export const requestTimeOf = ({ createdAt, acceptedAt = createdAt }: OperationIdentity): number =>
+  isInFuture(createdAt, acceptedAt) ? acceptedAt : createdAt;
 
 /**
  * Names the EtcdOperation that a part of the status is for. Empty if the spec of the cluster has asked. An older

@@ -34,6 +34,12 @@ function withoutNote(m: ObservedMember): ObservedMember {
   const { degraded: _, ...latch } = m.latch;
   return { ...m, latch };
 }
+const movedAhead: build.Modifier = (o) =>
+  change('a', (m) => {
+    const { degraded } = m.latch;
+    const move = { at: o.now + 3_600_000, term: 0 };
+    return degraded === undefined ? m : { ...m, latch: { ...m.latch, degraded: { move, ...degraded } } };
+  })(o);
 const answering: build.MemberModifier = (m) =>
   m.answer.reachable ? { ...m, answer: { ...m.answer, linearizable: true } } : m;
 const cordon =
@@ -52,6 +58,11 @@ function actionsOf(story: Story): string {
 describe.each([3, 5])('with %i members', (size) => {
   test.each<[string, Story, string]>([
     ['a slow leader', always({ a: slow }), 'lead b, close a'],
+    [
+      'a slow leader, after a move that is dated in the future',
+      always({ a: slow }, { given: movedAhead }),
+      'lead b, close a',
+    ],
     ['a slow follower', always({ b: slow }, soon), 'close b'],
     ['a disk that recovers', until(60, { b: slow }, 150), 'close b, open b'],
     ['a very slow follower', always({ b: { fsyncMs: 2_000 } }, soon), 'close b, restart b, replace b'],

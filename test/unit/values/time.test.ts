@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { parseTimeMs } from '../../../src/values/time.ts';
+import { isJustCreated, parseTimeMs } from '../../../src/values/time.ts';
 
 const date = fc.date({ min: new Date(0), max: new Date('2100-01-01T00:00:00Z'), noInvalidDate: true });
 
@@ -19,3 +19,11 @@ test.each(['2026-01-31T10:14:59:123Z', '2026-01-31T10:14:59 5Z', '2026-01-31T10:
   '"%s" is no time',
   (text) => expect(parseTimeMs(text)).toBeNaN(),
 );
+
+test('an object that is dated in the future is not just created', () => {
+  const now = Date.parse('2026-01-01T00:01:00Z');
+  expect(['2026-01-01T00:00:00Z', '2026-02-01T00:00:00Z'].map((time) => isJustCreated(time, now))).toEqual([
+    true,
+    false,
+  ]);
+});

@@ -1,5 +1,6 @@
 // What people ask for: the spec as far as the operator can apply it, a deletion, maintenance windows, and
 // EtcdOperations. Pure.
+import { requestTimeOf } from '../../../crd/helpers/operation-note.ts';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import type { OperationType } from '../../../crd/schema/etcdoperation.ts';
 import { isPausedByAnnotation, retentionFinalizer } from '../../../crd/labels.ts';
@@ -114,7 +115,7 @@ export const acceptedTasks = (
 export const tasksOfEarlierSeconds = (
   o: Pick<Observed, 'tasks' | 'now'>,
   type: OperationType,
-): readonly OpenOperationTask[] => acceptedTasks(o, type).filter(({ createdAt }) => o.now >= createdAt + 1_000);
+): readonly OpenOperationTask[] => acceptedTasks(o, type).filter((task) => o.now >= requestTimeOf(task) + 1_000);
 
 export const wantsLoadBalancer = (o: Observed): boolean => o.cluster.spec.service.type === 'LoadBalancer';
 

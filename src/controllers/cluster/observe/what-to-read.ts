@@ -4,7 +4,7 @@ import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { allowedHostFromArgs, type MemberTarget } from '../../../etcd/endpoint.ts';
 import { quorumSize } from '../../../etcd/quorum.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
-import { parseTimeMs } from '../../../values/time.ts';
+import { timeSince, parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isAlarmRaised } from '../assess/integrity/alarms.ts';
 import { canVoteBeforeServing, isAnnouncingVoter } from '../assess/announcement.ts';
@@ -116,7 +116,7 @@ const startingMemberTimeoutMs = 100;
 /** Whether the etcd container has run for less than `startingPeriodMs`. */
 function hasJustStarted(pod: Pod, now: number): boolean {
   const { startedAt } = containerStateByName(pod, 'etcd').running ?? {};
-  return startedAt !== undefined && now - parseTimeMs(startedAt) < startingPeriodMs;
+  return startedAt !== undefined && timeSince(now, parseTimeMs(startedAt)) < startingPeriodMs;
 }
 
 /**

@@ -1,7 +1,7 @@
 // What open EtcdOperations ask of the cluster. Pure.
 import type { CheckStatus } from '../../../crd/schema/check.ts';
 import type { EtcdOperation, EtcdOperationSpec } from '../../../crd/schema/etcdoperation.ts';
-import { operationIdentityOf, type OperationIdentity } from '../../../crd/helpers/operation-note.ts';
+import { requestTimeOf, operationIdentityOf, type OperationIdentity } from '../../../crd/helpers/operation-note.ts';
 import { isRestoredObject } from '../../../crd/helpers/origin.ts';
 
 /** An open EtcdOperation: it is not over, is not being deleted, and did not come back from a backup. */
@@ -57,7 +57,7 @@ export function requestedRestart(tasks: readonly OpenOperationTask[]): RestartRe
   const restarts = tasks.filter(({ spec }) => spec.type === 'Restart');
   if (restarts.length === 0) return undefined;
   return {
-    at: Math.max(...restarts.map(({ createdAt }) => createdAt)),
+    at: Math.max(...restarts.map(requestTimeOf)),
     operations: restarts.map(({ operation }) => operation).sort(),
     ignoresWindows: restarts.some(({ spec }) => spec.ignoreWindow),
   };

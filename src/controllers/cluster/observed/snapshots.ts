@@ -1,4 +1,5 @@
 // The snapshots of a cluster, as their own controllers report them. Pure.
+import { isMarkedAsMisdated } from '../../../crd/labels.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../../crd/schema/etcdsnapshotschedule.ts';
 import { natureOf } from '../../../crd/reasons.ts';
@@ -122,7 +123,8 @@ export function restorableSnapshots(snapshots: readonly EtcdSnapshot[], now: num
 }
 
 /** The name of an EtcdSnapshot, and what orders it among others. */
-export function orderFactsOf({ metadata, status }: EtcdSnapshot) {
+export function orderFactsOf(snapshot: EtcdSnapshot) {
+  const { metadata, status } = snapshot;
   const { clusterID = '', revision = '0', startTime = '' } = status ?? {};
-  return { name: metadata?.name ?? '', clusterID, revision, startTime };
+  return { name: metadata?.name ?? '', clusterID, revision, startTime, wasMisdated: isMarkedAsMisdated(snapshot) };
 }

@@ -1,7 +1,7 @@
 // What the status says about nodes and zones: the warnings, and `status.rebalance`. Pure.
 import type { RebalanceStatus } from '../../../crd/schema/placement.ts';
 import { exponentialDelayMs } from '../../../values/backoff.ts';
-import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
+import { isInFuture, sinceOrNow, parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isNewMember } from '../assess/identity.ts';
 import { formatMemberNames } from '../assess/members.ts';
@@ -41,7 +41,19 @@ export function rebalanceStatusOf(o: Observed, first: Step | undefined): Rebalan
   const state = rebalanceStateOf(o);
   if (state === undefined) return betweenAttempts(o, before);
   if (state.kind === 'Failed') return afterFailure(o, before, state.why);
-  return state.kind === 'Complete' ? betweenAttempts(o) : before;
+  return state.kind === 'Complete' ? betweenAttempts(o) : withoutFutureStart(o, before);
+}
+
+/** Begins the time limit of an attempt again if a clock that was ahead has dated it. */
+const withoutFutureStart = ({ now }: Observed, before?: RebalanceStatus): RebalanceStatus | undefined =>
+  before?.attempt === undefined
+    ? before
+    : { ...before, attempt: { ...before.attempt, startTime: sinceOrNow(before.attempt.startTime, now) } };
+
+/** Drops a next attempt that is later than any back-off: a clock that was ahead has planned it. */
+function withoutFutureBackOff(o: Observed, before: RebalanceStatus): RebalanceStatus {
+  const { nextAttemptTime = '', ...rest } = before;
+  return isInFuture(parseTimeMs(nextAttemptTime), o.now + maxBackOffFactor * rebalanceDelayMs(o)) ? rest : before;
 }
 
 /** Failed attempts back off up to this multiple of the rebalance delay. A new node is used after that at the latest. */
@@ -63,7 +75,7 @@ function afterFailure(o: Observed, before: RebalanceStatus | undefined, why: str
  * restart of a member or of the operator can hide the imbalance for a moment.
  */
 function betweenAttempts(o: Observed, before: RebalanceStatus = {}): RebalanceStatus | undefined {
-  const { discarded, ...planned } = before;
+  const { discarded, ...planned } = withoutFutureBackOff(o, before);
   if (o.members.some((m) => m.name === discarded && isNewMember(o, m))) return before;
   if (!isRebalanceAutomatic(o)) return undefined;
   const earliest = o.now + rebalanceDelayMs(o);

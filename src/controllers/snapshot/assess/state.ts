@@ -2,7 +2,7 @@
 import { snapshotPrefixOf } from '../../../agent/protocol/names.ts';
 import { hasCorruptAlarm } from '../../../agent/protocol/snapshot-match.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/schema/etcdsnapshot.ts';
-import { labels, snapshotFinalizer } from '../../../crd/labels.ts';
+import { isMarkedAsMisdated, labels, snapshotFinalizer } from '../../../crd/labels.ts';
 import { isInFuture, parseTimeMs } from '../../../values/time.ts';
 
 export const isSnapshotBeingDeleted = ({ metadata }: EtcdSnapshot): boolean =>
@@ -108,9 +108,11 @@ export function isSupersededBy(snapshot: EtcdSnapshot, other: EtcdSnapshot, now:
   return isNewerThan(other, snapshot, now);
 }
 
-/** Compares two snapshots of one etcd cluster. Beside a date in the future, the revisions decide. */
+/** Compares two snapshots of one etcd cluster. Beside a date that is or was in the future, the revisions decide. */
 function isNewerThan(other: EtcdSnapshot, snapshot: EtcdSnapshot, now: number): boolean {
-  const isUndated = [snapshot, other].some(({ status }) => isInFuture(parseTimeMs(status?.completionTime ?? ''), now));
+  const isUndated = [snapshot, other].some(
+    (each) => isMarkedAsMisdated(each) || isInFuture(parseTimeMs(each.status?.completionTime ?? ''), now),
+  );
   const lead = Number(other.status?.revision ?? 0) - Number(snapshot.status?.revision ?? 0);
   return isUndated && lead !== 0 ? lead > 0 : recencyKey(other) > recencyKey(snapshot);
 }

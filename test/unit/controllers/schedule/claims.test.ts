@@ -121,3 +121,13 @@ test('a lowered retention frees space while the next run waits behind a snapshot
   for (const _ of [1, 2]) await schedules.pass();
   expect(await env.names()).toEqual(['nightly-20260104-0200', 'nightly-20260105-0200']);
 });
+
+test('a new PVC that is dated in the future causes no run after run', async () => {
+  await takeFirst(await createClaim());
+  env.others.remove(claimKind, claim);
+  env.now += 86_400_000;
+  await createClaim();
+  env.now -= 86_400_000;
+  await env.advanceUntil(schedules, '2026-01-02T02:10:00Z', failedStatus);
+  expect(await env.names()).toEqual([first]);
+});

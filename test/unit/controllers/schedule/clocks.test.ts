@@ -1,5 +1,6 @@
 // A schedule with a snapshot that was taken while a clock was ahead.
 import { expect, test } from '@jest/globals';
+import { restorableSnapshots } from '../../../../src/controllers/cluster/observed/snapshots.ts';
 import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import type { EtcdSnapshotScheduleSpec } from '../../../../src/crd/schema/etcdsnapshotschedule.ts';
 import {
@@ -76,3 +77,37 @@ test.each([false, true])(
     expect(await env.names()).toContain(first);
   },
 );
+
+/** A schedule whose snapshot of January 4 was taken two days early, with revision 5. */
+async function afterClockWasAhead(retention: NonNullable<EtcdSnapshotScheduleSpec['retention']>) {
+  const env = new ScheduleTestEnv();
+  await env.create({ retention });
+  const schedules = new ScheduleControllerHarness(env);
+  env.now = Date.parse('2026-01-04T02:00:00Z');
+  await schedules.pass();
+  await env.finishSnapshots({ ...succeededStatus, revision: '5' });
+  env.now = Date.parse('2026-01-02T03:00:00Z');
+  await env.advanceUntil(schedules, '2026-01-03T02:05:00Z', { ...succeededStatus, revision: '9' });
+  return { env, schedules };
+}
+
+test('when its date has come, it is not the newest snapshot, for the schedule or a restore', async () => {
+  const { env, schedules } = await afterClockWasAhead({ last: 1 });
+  env.now = Date.parse('2026-01-04T12:00:00Z');
+  await schedules.pass();
+  const newest = 'nightly-20260103-0200';
+  expect((await env.schedule()).status?.lastSnapshot).toBe(newest);
+  expect(restorableSnapshots(await env.snapshots(), env.now)[0]?.metadata?.name).toBe(newest);
+});
+
+test('the run of that date is not left out, and the retention deletes the misdated snapshot in the end', async () => {
+  const { env, schedules } = await afterClockWasAhead({ last: 2 });
+  for (const [day, names] of [
+    ['04', ['0103-0200', '0104-0200', '0104-0201']],
+    ['05', ['0104-0201', '0105-0200']],
+  ] as const) {
+    env.now = Date.parse(`2026-01-${day}T02:01:00Z`);
+    await env.advanceUntil(schedules, `2026-01-${day}T02:05:00Z`, { ...succeededStatus, revision: `1${day}` });
+    expect(await env.names()).toEqual(names.map((name) => `nightly-2026${name}`));
+  }
+});

@@ -5,7 +5,7 @@ import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budg
 import { startScheduleController } from '../../../../src/controllers/schedule/controller.ts';
 import { startSnapshotController } from '../../../../src/controllers/snapshot/controller.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../../../../src/crd/kinds.ts';
-import { labels, snapshotFinalizer } from '../../../../src/crd/labels.ts';
+import { annotations, labels, snapshotFinalizer } from '../../../../src/crd/labels.ts';
 import { claimKind, podKind } from '../../../../src/kube/objects.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
@@ -167,4 +167,25 @@ test('the metrics have the failing deletions, and the PVC of the schedule', asyn
     'etcd_operator_cluster_failing_snapshot_deletions{namespace="prod",name="shop"} 2',
     'etcd_operator_cluster_backup_volume_writers{namespace="prod",name="shop",persistentvolumeclaim="backups"} 1',
   ]);
+});
+
+test('Pods that are dated in the future hold no slot', async () => {
+  await createOn('backups', [...numbered(8), 'other', 'newest']);
+  env.now += 86_400_000;
+  remove(numbered(8));
+  await operator.pass();
+  env.now -= 86_400_000;
+  remove(['other']);
+  await operator.pass();
+  expect(await tried()).toContain('other');
+});
+
+test('a misdated snapshot whose date has come does not end the protection of the newest data', async () => {
+  await createOn('backups', ['newest'], { revision: '9' });
+  await createOn('backups', ['misdated'], { revision: '5' });
+  const metadata = { annotations: { [annotations.misdated]: rfc3339(0) } };
+  await env.others.patch(etcdSnapshots, { ...at, name: 'misdated' }, { metadata });
+  remove(['newest']);
+  await operator.pass();
+  expect([await tried(), operator.events.at(-1)?.reason]).toEqual([[], 'KeepingData']);
 });

@@ -127,3 +127,11 @@ test('a renewed certificate begins by the earlier clock', async () => {
   expect(renewed).not.toBe(before);
   expect(Date.parse(new X509Certificate(renewed).validFrom)).toBeLessThan(b.env.now - 15 * minute);
 });
+
+test('a certificate that nothing can renew stays until it has expired by both clocks', async () => {
+  const before = (await b.secretValues())?.['tls.crt'];
+  b.env.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
+  b.certificates.operatorSkewMs = -100 * 24 * 60 * minute;
+  b.env.now -= b.certificates.operatorSkewMs;
+  expect([await b.settle(), (await b.secretValues())?.['tls.crt']]).toEqual(['Ready LoginWorks', before]);
+});

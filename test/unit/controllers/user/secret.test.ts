@@ -244,6 +244,16 @@ describe('with a password', () => {
     expect(await b.status()).not.toHaveProperty('formerLoginEndTime');
   });
 
+  test('that hour begins again if a clock that was ahead has dated it', async () => {
+    remove();
+    await b.settle();
+    await next();
+    await b.settle();
+    b.env.now -= 45 * day;
+    await b.settle();
+    expect(await b.status()).toMatchObject({ formerLoginEndTime: rfc3339(b.env.now + hour) });
+  });
+
   test('while the cluster is paused, a deleted Secret comes back with the password that works', async () => {
     await editSpec(b.env, { paused: true });
     remove();

@@ -1,5 +1,6 @@
 // The etcd users of an account. With a password, two users alternate, so the old password works while applications load
 // the new one. Pure.
+import { isInFuture } from '../../../../values/time.ts';
 import { usernamesOf } from '../../../../crd/helpers/accounts.ts';
 import { passwordOverlapMs, type GrantedState, type PasswordGeneration } from '../../../../crd/helpers/grants.ts';
 import type { AuthChange } from '../../../../etcd/auth.ts';
@@ -130,7 +131,9 @@ function applyOverlap(last: GrantedState, etcdUser: EtcdUserFacts | undefined, n
   const { generation: _, ...rotation } = last;
   if (rotation.former === undefined || !isPasswordInSecret(rotation, etcdUser)) return rotation;
   const { former: __, shownAt = now, ...alone } = rotation;
-  return now - shownAt >= passwordOverlapMs ? alone : { ...rotation, shownAt };
+  return now - shownAt >= passwordOverlapMs
+    ? alone
+    : { ...rotation, shownAt: isInFuture(shownAt, now) ? now : shownAt };
 }
 
 /**

@@ -1,6 +1,7 @@
 // What the operator may do about a degraded member, cheapest first: move the leader, close the readiness gate, restart
 // the Pod once, replace the member. The rules `leadership`, `roles`, `stuck-member` and `departures` do it. Pure.
 // Danger avoided: a mitigation that costs clients more than the fault does.
+import { timeSince } from '../../../../values/time.ts';
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { quorumSize } from '../../../../etcd/quorum.ts';
 import type { Incident } from '../../observed/degraded.ts';
@@ -47,7 +48,9 @@ export function suspectNeedingMove(o: Observed, leader: ObservedMember): Suspect
   const cause = suspect.member === leader ? 'SlowDisk' : 'Partitioned';
   const isTooSoon = voters(o)
     .flatMap(({ latch }) => latch.degraded?.move ?? [])
-    .some(({ at, term }) => o.now - at < moveIntervalMs[cause] && term !== reachableAnswerOf(leader)?.raftTerm);
+    .some(
+      ({ at, term }) => timeSince(o.now, at) < moveIntervalMs[cause] && term !== reachableAnswerOf(leader)?.raftTerm,
+    );
   return symptomOf(o, suspect.member)?.cause === cause && !isTooSoon ? suspect : undefined;
 }
 

@@ -1,5 +1,6 @@
 // Whether a member's etcd crashes, and why. In a crash loop each process runs for a while, so a running container
 // proves nothing. Nor does the last exit, which the kubelet keeps for as long as the Pod lives. Pure.
+import { timeSince } from '../../../../values/time.ts';
 import type { ContainerEnd, ContainerFacts } from '../../observed/container.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -27,7 +28,7 @@ export function crashOf(o: Observed, m: ObservedMember): Crash | undefined {
   const hasStartedSince = isPastStartup(m);
   const isRepeated = isRepeatedCrash(end, m.pod.container);
   const fitsLoop = hasStartedSince
-    ? isRepeated && o.now - (m.pod.resources?.startedAt ?? 0) < stableAfterMs
+    ? isRepeated && timeSince(o.now, m.pod.resources?.startedAt ?? 0) < stableAfterMs
     : isRepeated || isOldOOMKill(o, end);
   return { ...end, hasStartedSince, isRepeated, isLooping: fitsLoop && !isHealthy(m) && !isOnDeadNode(o, m) };
 }

@@ -7,7 +7,7 @@ import {
   proxyPropagationMs,
   readinessUpdateTimeoutMs,
 } from '../../../../values/platform-times.ts';
-import { parseTimeMs } from '../../../../values/time.ts';
+import { latestPastTime, parseTimeMs } from '../../../../values/time.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
@@ -52,9 +52,9 @@ export function isRegistering(o: Observed, { pod }: ObservedMember): boolean {
   );
 }
 
-/** When the member was last defragmented, in milliseconds since the epoch. Zero if it never was. */
-const defragmentedAt = ({ latch }: ObservedMember): number =>
-  latch.defragmented === undefined ? 0 : parseTimeMs(latch.defragmented);
+/** When the member was last defragmented, in milliseconds since the epoch. -Infinity if it never was. */
+const defragmentedAt = ({ latch }: ObservedMember, now: number): number =>
+  latestPastTime(now, latch.defragmented === undefined ? -Infinity : parseTimeMs(latch.defragmented));
 
 /** Whether the client Service has a healthy voter besides this member. */
 export const doesAnotherServe = (o: Observed, m: ObservedMember): boolean =>
@@ -63,7 +63,7 @@ export const doesAnotherServe = (o: Observed, m: ObservedMember): boolean =>
 /** Whether the member was taken out of the client Service less than `ms` ago, and not defragmented since. */
 function isWithdrawnWithin({ now }: Observed, m: ObservedMember, ms: number): boolean {
   const since = m.pod?.withdrawnAt;
-  return since !== undefined && defragmentedAt(m) <= since && Math.abs(now - since) < ms;
+  return since !== undefined && defragmentedAt(m, now) <= since && Math.abs(now - since) < ms;
 }
 
 /** Whether the readiness gate of a healthy member stays closed, because its defragmentation is about to begin. */
@@ -80,7 +80,7 @@ export const isBeingWithdrawn = (o: Observed, m: ObservedMember): boolean =>
 
 /** Whether the member was withdrawn or defragmented lately, and is not back in the Service yet. */
 export function isReturningToService(o: Observed, m: ObservedMember): boolean {
-  const since = Math.max(m.pod?.withdrawnAt ?? 0, defragmentedAt(m));
+  const since = Math.max(m.pod?.withdrawnAt ?? 0, defragmentedAt(m, o.now));
   const limitMs = withdrawalExpiryMs(o) + propagationDelayMs(o) + 2 * readAllowanceMs(o);
   return (diagnose(o, m).clients.state !== 'routed' || isRegistering(o, m)) && Math.abs(o.now - since) < limitMs;
 }

@@ -5,7 +5,7 @@
 import { defragmentsAtStart } from '../../../../etcd/arguments.ts';
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { formatList } from '../../../../values/sentence.ts';
-import { isCreatedAfter } from '../../../../values/time.ts';
+import { isDoneSince, isInFuture, latestPastTime, isCreatedAfter } from '../../../../values/time.ts';
 import { isDefragmentedByPolicy, versionVariables } from '../../desired/arguments.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -23,16 +23,18 @@ type RestartInputs = WindowInputs & Pick<Observed, 'members' | 'membership' | 'a
 export const isRestartDue = (o: RestartInputs, m: ObservedMember): boolean =>
   isRestartRequested(o, m) || (isDefragmentationDue(o, m) && defragmentsByRestart(o, m));
 
-/** Whether the Pod of a voter is older than the latest request for a restart. */
-export const isRestartRequested = (o: RestartInputs, m: ObservedMember): boolean =>
-  isVoter(m) && m.pod?.createdAt !== undefined && !isCreatedAfter(m.pod.createdAt, restartRequestedAt(o));
-
 /**
- * The time of the latest Restart operation, or of the switch to authentication. Watches that were open before
- * authentication was turned on have no user, and see all keys until their member restarts.
+ * Whether the Pod of a voter is older than the latest Restart operation, or than the switch to authentication. Watches
+ * that were open before that switch have no user, and see all keys until their member restarts. A request that is dated
+ * in the future does not count: no new Pod would be younger.
  */
-const restartRequestedAt = (o: RestartInputs): number =>
-  Math.max(o.restart?.at ?? 0, (isAuthOn(o) ? o.authNotes?.switchedAt : undefined) ?? 0);
+export function isRestartRequested(o: RestartInputs, m: ObservedMember): boolean {
+  const { createdAt } = m.pod ?? {};
+  if (!isVoter(m) || createdAt === undefined) return false;
+  const { switchedAt = 0 } = (isAuthOn(o) ? o.authNotes : undefined) ?? {};
+  if (!isCreatedAfter(createdAt, latestPastTime(o.now, switchedAt))) return true;
+  return o.restart !== undefined && !isInFuture(o.restart.at, o.now) && !isDoneSince(createdAt, o.restart.at, o.now);
+}
 
 /**
  * Whether the policy calls for a defragmentation of this voter. Only while changes are allowed. A full database does

@@ -1,6 +1,7 @@
 // Gives unused space of databases back to the disk before they are full. Mostly a restart does that: see
 // assess/rollout/restart.ts. Here are the members for which a restart is worse, and the EtcdOperations of type Defragment.
-import { isCreatedAfter, parseTimeMs } from '../../../../values/time.ts';
+import { requestTimeOf } from '../../../../crd/helpers/operation-note.ts';
+import { isDoneSince, parseTimeMs } from '../../../../values/time.ts';
 import { isAlarmRaised } from '../../assess/integrity/alarms.ts';
 import { healthyVoters, isVoter, voterCount, firstPreferringFollowers } from '../../assess/members.ts';
 import { defragmentsByRestart, isDefragmentationDue } from '../../assess/rollout/restart.ts';
@@ -33,15 +34,12 @@ function defragmentOnRequest(o: Observed): RuleVerdict | undefined {
  * The voters that the operation covers, and that were not defragmented since its creation. Without a name in it, it
  * covers all.
  */
-const membersLeftToDefragment = (
-  o: Observed,
-  { createdAt, spec: { member } }: OpenOperationTask,
-): readonly ObservedMember[] =>
+const membersLeftToDefragment = (o: Observed, task: OpenOperationTask): readonly ObservedMember[] =>
   o.members.filter(
     (m) =>
       isVoter(m) &&
-      [undefined, m.name].includes(member) &&
-      !isCreatedAfter(parseTimeMs(m.latch.defragmented ?? ''), createdAt),
+      [undefined, m.name].includes(task.spec.member) &&
+      !isDoneSince(parseTimeMs(m.latch.defragmented ?? ''), requestTimeOf(task), o.now),
   );
 
 /**

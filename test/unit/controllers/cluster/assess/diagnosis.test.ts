@@ -59,6 +59,11 @@ test.each<[string, readonly MemberModifier[], object]>([
   ['a first crash', silentIn({ state: 'exited', ...crash }), { state: 'exited', crash: { isLooping: false } }],
   ['a second crash', silentIn({ state: 'exited', restarts: 1, ...crash }), { state: 'crashing' }],
   ['a start between two crashes', silentIn({ restarts: 2, ...crash }), { state: 'crashing', reported: 'running' }],
+  [
+    'crashes before a start that is dated in the future',
+    silentIn({ restarts: 2, ...crash }, { containersReady: true, ...startedAgo(-60 * minutes) }),
+    { crash: { isLooping: false } },
+  ],
   ['a new process', silentIn({}, startedAgo(1_000)), { state: 'starting', uptimeMs: 1_000 }],
   [
     'a failed probe soon after the start',

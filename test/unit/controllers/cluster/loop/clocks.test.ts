@@ -1,6 +1,6 @@
 // The clock of the operator is behind that of the API server, which gives each EtcdOperation its time. No work is done
 // twice for that. And after a clock that was ahead, nothing waits until its times have come.
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../src/crd/kinds.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../support/loop/certificates.ts';
 import { createSettled } from '../../../../support/loop/lifecycle.ts';
@@ -61,4 +61,44 @@ test('after the clock has gone back by weeks, no wait in the status begins in th
   const { plan, conditions, members } = (await env.cluster()).status ?? {};
   const times = JSON.stringify([plan, conditions, members]).matchAll(/"(?:since|lastTransition)Time":"(.*?)"/g);
   expect(Math.max(...[...times].map(([, time = '']) => Date.parse(time)))).toBeLessThanOrEqual(env.now);
+});
+
+const weeks = 45 * 24 * 3_600_000;
+
+/** Runs an operation until it has succeeded. Resolves to the writes of the cluster's controller. */
+async function complete(env: TestEnv, name: string): Promise<readonly string[]> {
+  const operator = new TestOperator(env);
+  const operations = new OperationControllerHarness(env);
+  const both = { isStopped: false, pass: () => operations.pass().then(() => operator.pass()) };
+  await reconcileUntil(env, both, () => hasOperationSucceeded(env, name));
+  return operator.writes;
+}
+
+describe.each([
+  ['Defragment', /^defragment/, 3],
+  ['Restart', /^evict/, 3],
+  ['CheckIntegrity', /^(defragment|evict)/, 0],
+] as const)('%s', (type, work, count) => {
+  test('does not wait for the date of its creation, and works once', async () => {
+    const env = new TestEnv();
+    await createSettled(env, { size: 3 });
+    env.now += weeks;
+    await createOperation(env, 'ahead', { type });
+    await new OperationControllerHarness(env).pass();
+    env.now -= weeks;
+    expect((await complete(env, 'ahead')).filter((write) => work.test(write))).toHaveLength(count);
+  });
+
+  test('is not completed by work that is dated in the future', async () => {
+    const env = new TestEnv();
+    await createSettled(env, { size: 3 });
+    env.now += weeks;
+    await createOperation(env, 'ahead', { type });
+    await complete(env, 'ahead');
+    env.now -= weeks;
+    await createOperation(env, 'now', { type });
+    await new OperationControllerHarness(env).pass();
+    expect(await hasOperationSucceeded(env, 'now')).toBe(false);
+    expect((await complete(env, 'now')).filter((write) => work.test(write))).toHaveLength(count);
+  });
 });

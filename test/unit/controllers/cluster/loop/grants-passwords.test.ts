@@ -94,6 +94,18 @@ test('the old password works until an hour after the Secret has the new one', as
   expect(await working()).toEqual([next]);
 });
 
+test('that hour begins again if a clock that was ahead has dated it', async () => {
+  await first();
+  await setStatus(env, key, { replacements: 1 });
+  await quiet();
+  const next = await shown();
+  for (const ms of [-100 * passwordOverlapMs, passwordOverlapMs]) {
+    env.now += ms;
+    await quiet();
+  }
+  expect(await working()).toEqual([next]);
+});
+
 test('a further replacement ends the oldest password at once, but never the one in the Secret', async () => {
   const oldest = await first();
   await setStatus(env, key, { replacements: 1 });

@@ -69,3 +69,16 @@ test.each(['Pod', 'PersistentVolumeClaim'])('a refused %s ends the attempt, and 
   expect(rebalance?.lastFailure).toContain('exceeded quota');
   expect({ phase, stalls: history.filter(({ kind }) => kind === 'Stalled') }).toEqual({ phase: 'Healthy', stalls: [] });
 });
+
+test.each([
+  ['the next attempt', 0],
+  ['the time limit of an attempt', 1],
+])('%s does not wait for a date in the future', async (_, passes) => {
+  const env = await dueCluster(2);
+  for (let pass = 0; pass < passes; pass += 1) await new TestOperator(env).pass();
+  expect((await statusOf(env))?.rebalance?.attempt !== undefined).toBe(passes > 0);
+  env.now -= 45 * 24 * 3_600_000;
+  await new TestOperator(env).pass();
+  const { nextAttemptTime, attempt } = (await statusOf(env))?.rebalance ?? {};
+  expect(Date.parse(nextAttemptTime ?? attempt?.startTime ?? '')).toBeLessThanOrEqual(env.now + 600_000);
+});

@@ -60,6 +60,18 @@ test.each([
   ]);
 });
 
+test.each([
+  ['just now', 0, 100],
+  ['at a date in the future', -3_600_000, undefined],
+])('while a Pod is missing, a member that started %s has the right deadline', (_, now, deadline) => {
+  const state = { running: { startedAt: '1970-01-01T00:00:00Z' } };
+  const containerStatuses = (runningStatus?.containerStatuses ?? []).map((each) => ({ ...each, state }));
+  const reads = kubeReads({ pods: [podOf('a', { ...runningStatus, containerStatuses })], claims: [claimOf('b')] });
+  const status = { observedGeneration: 1, members: [{ name: nameOf('b'), role: 'voter', healthy: false } as const] };
+  const asked = membersToQuery(cluster, { ...reads, cluster: { ...reads.cluster, status } }, now);
+  expect(asked.map((each) => each.deadline)).toEqual([deadline]);
+});
+
 test('the operator knows by the labels which members are learners', () => {
   const pods = [podOf('a'), voterPod('b')];
   expect(membersToQuery(cluster, kubeReads({ pods }), 0).map(({ isLearner }) => isLearner)).toEqual([true, undefined]);

@@ -49,6 +49,9 @@ testRuleTable(rolloutRule, {
     expected: restartVerdict('shop-bbbbb'),
     printed: true,
   },
+  'a switch to authentication that is dated in the future restarts nobody: no new Pod would be younger': {
+    given: observed(aged(-60, -60, -60), (o) => ({ ...switched({ ...o, now: o.now + 3_600_000 }), now: o.now })),
+  },
   'a follower restarts first': {
     given: observed(aged(-60, -60, -60), restartRequested()),
     expected: restartVerdict('shop-bbbbb'),
