@@ -76,6 +76,9 @@ async function correctFirstMembers(run: ScenarioRun): Promise<void> {
   await waitForPlan(run, 'new', 'Unreachable');
   const claims = uidsOf(await memberClaims(run, 'new')).join();
   await applyCluster(run, 'new', { size, maintenance });
+  // Two corrected members have a quorum. The third dials them and serves, so it waits for the window.
+  await waitForPlan(run, 'new', 'WaitingForWindow');
+  await applyCluster(run, 'new', { size });
   await waitUntilSettled(run, 'new');
   await checkMembers(run, 'new', { size });
   assertInvariant(uidsOf(await memberClaims(run, 'new')).join() === claims, 'the first members have other PVCs');
