@@ -29,6 +29,9 @@ export interface InterruptedOperation {
 const readRecording = (name: string, release: Release): readonly RecordedCall[] =>
   releasedLines(`${name}.jsonl.zst`, release).map((line) => JSON.parse(line, withBigints));
 
+/** A dry run has changed nothing, and the fakes can have become stricter since. */
+const isDryRun = (argument: unknown): boolean => Object(argument).dryRun === true;
+
 /** Repeats the calls, and yields the same environment after each. */
 async function* replay(calls: readonly RecordedCall[]) {
   const env = new TestEnv();
@@ -37,7 +40,7 @@ async function* replay(calls: readonly RecordedCall[]) {
     env.now = now;
     const target = Object(to === 'ground' ? env : env[to]);
     if (call === undefined) Object.assign(target, assign);
-    else await target[call](...args);
+    else if (!args.some(isDryRun)) await target[call](...args);
     await nextTick();
     yield { env, index, to, after: `line ${String(index + 1)}: ${to}.${call ?? 'assign'}` };
   }
