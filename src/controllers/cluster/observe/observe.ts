@@ -203,7 +203,6 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, context: 
     services: [...reads.services, ...Object.values(foundServices).filter((service) => service !== 'gone')],
     logs,
   };
-
   const observed = {
     ...buildObserved(cluster, withPanics(whole, panics), answers, context, sources),
     ...generateNamesAndToken(cluster, sources),

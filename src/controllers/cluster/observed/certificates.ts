@@ -49,7 +49,6 @@ export function findTrustedCAs(cluster: string, configMaps: readonly ConfigMap[]
 function parseCertificateAnnotations(notes: Readonly<Record<string, string>>): Omit<Certificates, keyof Authorities> {
   const {
     [annotations.serverNames]: names,
-
     [annotations.certificateProblems]: problems = '',
     [annotations.certificateRefusal]: refusal = '',
   } = notes;

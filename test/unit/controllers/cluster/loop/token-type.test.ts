@@ -27,7 +27,11 @@ test('additions follow what the operator sets, and all of that is reserved', asy
   await createSettled(env, { size: 1, ...jwt });
   const [{ spec } = {}] = await listAll(env, podKind);
   const { env: variables = [], volumeMounts = [] } = { ...spec?.containers[0] };
-  expect(variables.filter(({ name }) => !new RegExp(reservedVariablePattern).test(name))).toEqual(jwt.pod.env);
+  expect(variables.filter(({ name }) => !new RegExp(reservedVariablePattern).test(name))).toEqual([
+    ...jwt.pod.env,
+    { name: 'NO_PROXY', value: '*' },
+    { name: 'no_proxy', value: '*' },
+  ]);
   expect(volumeMounts.filter(({ mountPath }) => !new RegExp(reservedPathPattern).test(mountPath))).toEqual([
     { name: 'user-data', mountPath: '/etc/jwt' },
   ]);
