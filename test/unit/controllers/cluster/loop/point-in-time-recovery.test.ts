@@ -202,7 +202,9 @@ test('the policy Snapshot takes the newest moment, or less with a warning', asyn
 test('the policy Snapshot waits while a volume is left, and says how to stop it once none is', async () => {
   const { env, old } = await running(1);
   const [name = ''] = old;
-  await editSpec(env, { recovery: { quorumLoss: { policy: 'Snapshot', after: '30s' } } });
+  const backup = { destination: foundSnapshot.location.destination };
+  await createDestinationClaim(env);
+  await editSpec(env, { backup, recovery: { quorumLoss: { policy: 'Snapshot', after: '30s' } } });
   await env.kubelet.wipe(name);
   env.kubelet.kill(name);
   const operator = new TestOperator(env);
@@ -214,12 +216,13 @@ test('the policy Snapshot waits while a volume is left, and says how to stop it 
     return plan;
   };
   const waiting = await statusAfter(90_000);
-  expect(waiting).toMatchObject({ kind: 'Stalled', action: expect.stringContaining('member/snap/db') });
+  expect(waiting).toMatchObject({ kind: 'Stalled', action: expect.stringMatching(/member.snap.db.*"Restore"/) });
   expect(waiting?.action).not.toContain('by itself');
   await editSpec(env, { recovery: { quorumLoss: { after: '3m' } } });
   loseAll(env, old);
   const [, patch = '{}'] = /-p '(.*)'$/.exec(commandsIn(await statusAfter(10_000)).at(-1) ?? '') ?? [];
   await env.others.patch(etcdClusters, at, { metadata: {}, ...JSON.parse(patch) });
+  expect((await env.cluster()).spec.recovery.quorumLoss?.policy).toBe('Manual');
   env.now += 600_000;
   await statusAfter(10_000);
 });
