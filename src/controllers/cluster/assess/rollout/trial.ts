@@ -7,7 +7,12 @@ import { memoizeByObject } from '../../../../values/memo.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { podHashesOf } from '../../desired/pod.ts';
-import { parseLastGoodSpec, podSpecFields, type LastGoodSpec } from '../../observed/last-good-spec.ts';
+import {
+  parseLastGoodSpec,
+  podSpecFields,
+  withLastSettings,
+  type LastGoodSpec,
+} from '../../observed/last-good-spec.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { isActRefused } from '../../observed/refusals.ts';
@@ -126,8 +131,7 @@ export const withSpecOf = (o: Observed, member: string): Observed => (followsSpe
 
 /** The observation with the last spec that all members ran with, for the Pods of members other than the canary. */
 const withLastGoodSpec = memoizeByObject((o: Observed): Observed => {
-  const { version: _, pod: __, tls: ___, ...rest } = o.cluster.spec;
-  const spec = o.cluster.status?.lastSettings === undefined ? o.cluster.spec : { ...rest, ...parseLastGoodSpec(o) };
+  const { spec } = withLastSettings(o.cluster);
   return {
     ...o,
     cluster: { ...o.cluster, spec: withAuthToken(spec, pinnedAuthToken(o) ?? authTokenOf(o.cluster.spec)) },
