@@ -62,6 +62,15 @@ export class ThrottledError extends KubeError {
   }
 }
 
+/** Admission blocks the patch of a member's Pod: it refuses it for good, or would change an image. */
+export class PodPatchError extends KubeError {
+  readonly blockedBy: 'PatchRefused' | 'WouldRestart';
+  constructor(code: KubeCode, message: string, blockedBy: PodPatchError['blockedBy']) {
+    super(code, message);
+    this.blockedBy = blockedBy;
+  }
+}
+
 export class EtcdError extends Error {
   override readonly name = 'EtcdError';
   readonly code: EtcdCode;

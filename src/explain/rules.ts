@@ -90,7 +90,9 @@ function whyNotAsked(rule: Rule, asked: ReadonlyMap<string, RuleAnswer>): string
 
 /** The names of the rules that this rule's answer blocks. */
 const heldBackBy = (answer: RuleAnswer): readonly string[] =>
-  answer === undefined || answer.kind === 'fault' ? [] : rulesBlockedBy(answer.lacks ?? []);
+  answer === undefined || answer.kind === 'fault' || (answer.kind === 'act' && answer.lacks !== 'everything')
+    ? []
+    : rulesBlockedBy(answer.lacks ?? []);
 
 /** A rule's decision as text: whether it acts, waits or is stalled, why, and which rules it holds back. */
 function formatAnswer(answer: RuleAnswer): string {

@@ -187,3 +187,18 @@ export const findPodCondition = (pod: Pod, type: string) => pod.status?.conditio
 /** Whether init containers have yet to finish. Velero adds one that waits until the files are back in the volumes. */
 export const isInitializing = (pod: Pod): boolean =>
   (pod.spec?.initContainers ?? []).length > 0 && findPodCondition(pod, 'Initialized')?.status !== 'True';
+
+/** The image of each container, by its name. */
+export type PodImages = Readonly<Record<string, string>>;
+
+export const imagesOf = ({ spec }: Pod): PodImages =>
+  Object.fromEntries(
+    [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map((c) => [c.name, c.image ?? '']),
+  );
+
+/**
+ * The first container that has another image in the result of a patch, and that the kubelet would restart. Admission
+ * can change images in any patch, except in one of the subresources `status` and `resize`.
+ */
+export const restartedContainer = (before: PodImages, patched: Pod): string | undefined =>
+  Object.entries(imagesOf(patched)).find(([name, image]) => image !== before[name])?.[0];

@@ -75,6 +75,7 @@ const clusterStepEffects: {
   ReleaseClaim: releaseClaim,
   SetFinalizer: (_, w) => w,
   ApplyMetadata: (_, w) => w,
+  RestoreLabels: (_, w) => w,
   MoveLeader: (step, w) => moveLeader(w, step),
   EnableDowngrade: ({ version }, w) => (etcdAcceptsDowngrade(w, version) ? { ...w, downgrade: version } : w),
   CancelDowngrade: (_, w) => (hasQuorum(w) ? { ...w, downgrade: undefined } : w),
@@ -127,6 +128,7 @@ type ClusterStepKind =
   | 'ReleaseClaim'
   | 'SetFinalizer'
   | 'ApplyMetadata'
+  | 'RestoreLabels'
   | 'MoveLeader'
   | 'EnableDowngrade'
   | 'CancelDowngrade'

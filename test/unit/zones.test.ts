@@ -32,6 +32,7 @@ const features = [
   'network',
   'check',
   'membership',
+  'admission',
   'rollout',
   'auth',
   'storage',

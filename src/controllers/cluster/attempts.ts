@@ -13,11 +13,13 @@ import type { EarlierObservation, Observed } from './observed/observed.ts';
 import type { Refusal, Refusals, RefusalTarget } from './observed/refusals.ts';
 import type { Plan } from './plan.ts';
 import type { ReportedFailure } from './report/plan.ts';
+import { StepRefusals, type StepContext, type StepOutcome } from './step-refusals.ts';
+import { isRefusalOfAct, refusalOfStep, stepKeyOf } from './steps/refusals.ts';
 import { stepTargetOf, type Step } from './steps/step.ts';
 
 /** How long a refusal is remembered. A quiet step that is still wanted is refused again before that. */
 function refusalTtlMs(target: RefusalTarget): number {
-  if (target === 'imagePods') return 300_000;
+  if (target === 'imagePods' || target === 'restart') return 300_000;
   return target.startsWith('quiet ') ? 60_000 : Infinity;
 }
 
@@ -37,11 +39,14 @@ const repeatWindowMs = 60_000;
 const maxRecordedActs = 300;
 
 /** An attempt to execute an act. */
-export type Attempt = Pick<Refusal, 'reason' | 'version' | 'at'>;
+export type Attempt = Pick<Refusal, 'reason' | 'version' | 'at' | 'step'>;
 
 /** The recent attempts for one cluster. */
 export class Attempts {
   readonly #refusals = new Map<RefusalTarget, Refusal>();
+  readonly #steps = new StepRefusals();
+  /** The key of the last step of the plan that this reconcile has begun. */
+  #step: string | undefined;
   /** The refusal of a plan before the last one: two acts take turns if both are refused. */
   #previous: Refusal | undefined;
   /** Every reconcile since then has failed. */
@@ -59,7 +64,8 @@ export class Attempts {
   refusals(now: number): Refusals | undefined {
     for (const [target, { at }] of this.#refusals)
       if (now - at >= refusalTtlMs(target) || (at > now && target !== 'plan')) this.#refusals.delete(target);
-    return this.#refusals.size === 0 ? undefined : Object.fromEntries(this.#refusals);
+    const all: Refusals = Object.assign({}, Object.fromEntries(this.#refusals), this.#steps.unexpired(now));
+    return Object.keys(all).length === 0 ? undefined : all;
   }
 
   /** The leadership transfers that have not expired, for the next observation. */
@@ -69,15 +75,18 @@ export class Attempts {
   }
 
   /** Why the operator could not execute this plan, one that waits behind it, or the refused one just before it. */
-  failureOf({ kind, reason, held }: Plan): ReportedFailure | undefined {
+  failureOf(plan: Plan): ReportedFailure | undefined {
     const last = this.#refusals.get('plan');
-    if (kind !== 'act' || last === undefined) return undefined;
-    const own = [last, this.#previous].filter((each) => each?.reason === reason);
-    const isCurrent =
-      (this.#failingSince !== undefined && carriesOver(last)) || held.some((h) => h.reason === last.reason);
+    if (plan.kind !== 'act' || last === undefined) return undefined;
+    const own = [last, this.#previous].filter((each) => each?.reason === plan.reason);
+    const isCurrent = this.#explainsNextPlan(last) || plan.held.some((h) => h.reason === last.reason);
     // A transient failure does not show that a refusal has ended.
     const shown = own.find((each) => each?.isLasting) ?? own[0] ?? (last.isLasting && isCurrent ? last : undefined);
     return shown && { reason: shown.code, message: shown.message, degrades: shown.isLasting };
+  }
+
+  #explainsNextPlan(refusal: Refusal): boolean {
+    return carriesOver(refusal) && (this.#failingSince !== undefined || this.#steps.hasFailed(refusal.step));
   }
 
   /** Records a failed reconcile, and returns for how long reconciles have failed. */
@@ -86,12 +95,21 @@ export class Attempts {
     const failingMs = attempt.at - this.#failingSince;
     const counts = failingMs >= (dispositionOf(error) === 'observeAgain' ? staleViewGraceMs : 0);
     this.#previous = counts ? this.#refusals.get('plan') : undefined;
-    if (counts) this.#record('plan', attempt, error);
+    if (counts) this.#record('plan', { ...attempt, step: this.#step }, error);
+    this.#step = undefined;
     if (attempt.reason === 'PullingImages' && isKubeRejection(error)) this.#record('imagePods', attempt, error);
     return failingMs;
   }
 
+  recordStep(context: StepContext, step: Step, outcome: StepOutcome): void {
+    const blocked = step.restarts === true ? refusalOfStep(context.o, step) : undefined;
+    if (blocked !== undefined) this.#refusals.set('restart', { ...blocked, step: stepKeyOf(step), at: context.o.now });
+    if (context.isQuiet !== true) this.#step = stepKeyOf(step);
+    this.#steps.record(context, step, outcome);
+  }
+
   recordRefusedPassword(attempt: Attempt, error: PasswordRefusedError): void {
+    this.#step = undefined;
     this.#record(`password ${error.user}`, { ...attempt, version: error.version }, error);
   }
 
@@ -110,23 +128,31 @@ export class Attempts {
     this.#moved = { from, times: before?.from === from ? before.times + 1 : 1, at: o.now };
   }
 
-  /** Returns how many reconciles have executed the same steps: in a row, and in the last minute. */
-  recordExecutedSteps(now: number, planned: readonly Step[]): { readonly inARow: number; readonly lately: number } {
-    const steps = planned.map((step) => `${step.kind} ${stepTargetOf(step)}`).join();
-    const inARow = this.#lastAct?.steps === steps ? this.#lastAct.times + 1 : 1;
-    this.#lastAct = { steps, times: inARow };
+  /** How many reconciles will have executed the same steps after this one: in a row, and in the last minute. */
+  repeatsOf(now: number, planned: readonly Step[]): { readonly inARow: number; readonly lately: number } {
+    const steps = planned.map(stepKeyOf).join();
+    const lately = this.#acts.filter((each) => each.steps === steps && timeSince(now, each.at) < repeatWindowMs);
+    return { inARow: this.#lastAct?.steps === steps ? this.#lastAct.times + 1 : 1, lately: lately.length + 1 };
+  }
+
+  recordExecutedSteps(now: number, planned: readonly Step[]): void {
+    const steps = planned.map(stepKeyOf).join();
+    this.#lastAct = { steps, times: this.repeatsOf(now, planned).inARow };
     this.#acts = [...this.#acts, { steps, at: now }]
       .filter(({ at }) => timeSince(now, at) < repeatWindowMs)
       .slice(-maxRecordedActs);
-    return { inARow, lately: this.#acts.filter((each) => each.steps === steps).length };
   }
 
   /** Ends a series of failures. The last refusal stays while other acts go ahead of the refused one. */
-  recordSuccess({ kind, reason }: Plan): void {
-    if (kind !== 'act') this.#lastAct = undefined;
+  recordSuccess(plan: Plan): void {
     this.#failingSince = undefined;
     this.#previous = undefined;
-    if (kind !== 'act' || reason === this.#refusals.get('plan')?.reason) this.#refusals.delete('plan');
+    this.#step = undefined;
+    const last = this.#refusals.get('plan');
+    if (plan.kind !== 'act' || (last !== undefined && isRefusalOfAct(last, plan))) this.#refusals.delete('plan');
+    if (plan.kind === 'act') return;
+    this.#lastAct = undefined;
+    this.#steps.forgetFailures();
   }
 
   #record(target: RefusalTarget, attempt: Attempt, error: unknown): void {
@@ -137,7 +163,7 @@ export class Attempts {
       ...attempt,
       code: error instanceof KubeError || error instanceof EtcdError ? error.code : 'Bug',
       message: errorMessage(error),
-      isLasting: isLasting(error),
+      isLasting: isLasting(error) || this.#steps.isLasting(attempt.step),
       since: before !== undefined && before.version === attempt.version ? before.since : attempt.at,
     });
   }

@@ -3,16 +3,21 @@
 //    need it are skipped.
 // 2. An act that was refused counts as such a wait, and is tried again when no later rule acts. If it lacks nothing, it
 //    has low priority: while anything is refused, other acts go first.
-// 3. Quiet rules come last, and act beside a plan that has no act, or while an act is refused.
+// 3. Steps that admission blocks or overrides are such a wait too, or only a warning: see rules/admission/.
+// 4. Quiet rules come last, and act beside a plan that has no act, or while an act is refused.
 // A wait names needs and not rules, so a new rule is not forgotten in the waits of others.
 import { natureOf, type Reason } from '../../crd/reasons.ts';
 import { retryingMessage } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { Observed } from './observed/observed.ts';
-import type { Refusal } from './observed/refusals.ts';
+import { isActRefused, isBlocked, type Refusal } from './observed/refusals.ts';
 import { stages } from './stages.ts';
 import { degradedVoters } from './assess/degraded/incidents.ts';
 import { formatMemberNames } from './assess/members.ts';
+import { splitAct, type SplitAct } from './rules/admission/blocked-steps.ts';
+import { restartForPatch } from './rules/admission/restart.ts';
+import { isRefusalOfAct, refusalOfStep } from './steps/refusals.ts';
+import { stepTargetOf } from './steps/step.ts';
 import { wait, type Act, type Held, type UnmetNeeds, type Need, type Rule } from './rules/shared/rule.ts';
 
 /** A rule with all its preconditions. */
@@ -61,73 +66,119 @@ export const planCluster = (o: Observed): Plan => planWith(rules, o);
 
 /** Plans one reconcile with these rules. */
 export function planWith(rules: readonly StagedRule[], o: Observed): Plan {
-  const first = findAct(rules, o, []);
-  if (first.act === undefined) return planWithoutAct(o, first.held);
-  if (first.rule.isQuiet === true) return { ...planWithoutAct(o, first.held), quietAct: first.act };
-  const refusal = o.refusals?.plan;
-  if (refusal === undefined) return { ...first.act, held: first.held };
-  const { act, held } = overtakingAct(first, o, refusal) ?? first;
-  if (act.lacks === 'everything') return { ...act, held };
-  // Quiet rules pass the acts of all other rules, but not their waits.
-  const quietAct = findAct(first.rest, o, first.held, (_, rule) => rule.isQuiet === true).act;
-  return { ...act, held, ...(quietAct && { quietAct }) };
+  const { due, postponed, held, retry } = evaluate(rules, o);
+  const chosen = due?.isQuiet === false ? due : chooseAfterRefusal(o, postponed);
+  if (chosen === undefined) return withQuietAct(planWithoutAct(o, held), retry ?? due?.act);
+  const plan = { ...chosen.act, held: chosen.held };
+  return isActRefused(o) && plan.lacks !== 'everything' ? withQuietAct(plan, retry ?? quietActBeside(rules, o)) : plan;
 }
 
-/** The later act that goes before the first one, after a refusal. */
-function overtakingAct(first: FoundAct, o: Observed, refusal: Refusal): FoundAct | undefined {
-  const isRefused = first.act.reason === refusal.reason;
-  const held = isRefused ? [...first.held, waitForRetry(first.act, refusal)] : first.held;
-  const later = first.rest.filter(({ isQuiet }) => isQuiet !== true);
-  // Otherwise two refused acts of low priority would take turns, and no later rule would act.
-  const urgent = hasLowPriority(first.act) ? findAct(later, o, held, (act) => !hasLowPriority(act)) : undefined;
-  if (urgent?.act !== undefined) return urgent;
-  const next = isRefused ? findAct(later, o, held) : undefined;
-  return next?.act === undefined ? undefined : next;
+/** Quiet rules pass the acts of all other rules, but not their waits. */
+const quietActBeside = (rules: readonly StagedRule[], o: Observed) => evaluate(rules.map(withoutAct), o).due?.act;
+
+const withQuietAct = (plan: Plan, quietAct: Act | undefined): Plan => ({ ...plan, ...(quietAct && { quietAct }) });
+
+const withoutAct = (rule: StagedRule): StagedRule =>
+  rule.isQuiet === true ? rule : { ...rule, decide: (o) => [rule.decide(o)].find((each) => each?.kind !== 'act') };
+
+interface FoundAct {
+  readonly act: Act;
+  /** The waits before the act. */
+  readonly held: readonly Held[];
+  readonly isQuiet: boolean;
+  readonly refusal: Refusal | undefined;
 }
 
-const hasLowPriority = ({ lacks }: Act): boolean => lacks?.length === 0;
+interface Evaluation {
+  /** The first act that is not postponed. */
+  readonly due?: FoundAct;
+  /** Acts that were refused, and after any refusal those of low priority. */
+  readonly postponed: readonly FoundAct[];
+  readonly held: readonly Held[];
+  /** Steps that admission has blocked, and that are to be tried again. */
+  readonly retry: Act | undefined;
+}
+
+/** Evaluates the rules in order, up to the first act that is due. */
+function evaluate(rules: readonly StagedRule[], o: Observed): Evaluation {
+  const held: Held[] = [];
+  const postponed: FoundAct[] = [];
+  let retry: Act | undefined;
+  for (const rule of rules) {
+    const answer = answerOf(rule, o, held);
+    if (answer === 'holdsBackAll') break;
+    retry ??= answer.retry;
+    if (answer.held !== undefined) held.push(answer.held);
+    const { act } = answer;
+    if (act === undefined) continue;
+    const isQuiet = rule.isQuiet === true;
+    const found = { act, held: [...held], isQuiet, refusal: isQuiet ? undefined : refusalOf(o, act) };
+    if (!isPostponed(o, found)) return { due: found, postponed, held, retry };
+    postponed.push(found);
+    if (found.refusal !== undefined) held.push(waitForRetry(act, found.refusal));
+  }
+  return { postponed, held, retry };
+}
+
+/**
+ * What a rule does after these waits. One that only a refusal holds back is still asked, because repairs must not pass
+ * its wait, such as a pause.
+ */
+function answerOf(rule: StagedRule, o: Observed, held: readonly Held[]): SplitAct | 'holdsBackAll' {
+  const unmet = held.flatMap<Need | 'everything'>(({ lacks }) => lacks);
+  const lacking = unmet.filter((need) => need === 'everything' || rule.needs.includes(need));
+  const verdict = lacking.some((need) => need !== 'no refusal') ? undefined : rule.decide(o);
+  if (verdict === undefined) return {};
+  if (verdict.kind !== 'act') return { held: verdict };
+  if (lacking.length > 0) return verdict.lacks === 'everything' ? 'holdsBackAll' : {};
+  const parts = splitAct(o, verdict);
+  const restart = rule.isQuiet === true ? undefined : restartForPatch(o, verdict);
+  // The steps that nothing blocks go first: they can close a readiness gate.
+  return restart === undefined || (verdict.isIndependent === true && parts.act) ? parts : { act: restart };
+}
+
+/** Why the act has lately failed. The names of new members differ from one attempt to the next. */
+function refusalOf(o: Observed, act: Act): Refusal | undefined {
+  const last = o.refusals?.plan;
+  const hasNewNames = () => act.steps.some((step) => o.freshNames.includes(stepTargetOf(step)));
+  if (last?.reason === act.reason && (isRefusalOfAct(last, act) || hasNewNames())) return last;
+  return act.steps.map((step) => refusalOfStep(o, step)).find((each) => each !== undefined && !isBlocked(each));
+}
+
+const hasLowPriority = ({ act }: FoundAct): boolean => act.lacks?.length === 0;
+
+const isPostponed = (o: Observed, found: FoundAct): boolean =>
+  found.refusal !== undefined || (isActRefused(o) && hasLowPriority(found) && !found.isQuiet);
+
+/** Refused acts take turns. An act of low priority that nothing has refused gets every second turn. */
+function chooseAfterRefusal(o: Observed, postponed: readonly FoundAct[]): FoundAct | undefined {
+  const last = o.refusals?.plan;
+  const triedAt = ({ refusal }: FoundAct): number => (refusal === last ? Infinity : (refusal?.at ?? 0));
+  const refused = postponed.filter(({ refusal }) => refusal).toSorted((a, b) => triedAt(a) - triedAt(b));
+  const urgent = refused.find((each) => !hasLowPriority(each));
+  const untried = postponed.find(({ refusal }) => refusal === undefined);
+  const wasLastTurn = o.cluster.status?.plan?.reason === last?.reason;
+  return (wasLastTurn ? (untried ?? urgent) : (urgent ?? untried)) ?? refused[0];
+}
 
 /** A refused act as a wait. */
 const waitForRetry = ({ reason, message, action, lacks = ['no refusal'] }: Act, refusal: Refusal): Held =>
   wait(reason, message, { next: retryingMessage(refusal.message), lacks, ...withoutUndefined({ action }) });
 
-interface FoundAct {
-  readonly act: Act;
-  readonly rule: StagedRule;
-  /** The waits before the act. */
-  readonly held: readonly Held[];
-  /** The rules after the one that acts. */
-  readonly rest: readonly StagedRule[];
-}
-
-/** Evaluates the rules in order, up to the first act that counts. Skips rules that need what a wait lacks. */
-function findAct(
-  rules: readonly StagedRule[],
-  o: Observed,
-  before: readonly Held[],
-  counts: (act: Act, rule: StagedRule) => boolean = () => true,
-): FoundAct | { readonly act?: undefined; readonly held: readonly Held[] } {
-  const held = [...before];
-  for (const [index, rule] of rules.entries()) {
-    if (held.some(({ lacks }) => lacksNeed(rule, lacks))) continue;
-    const verdict = rule.decide(o);
-    if (verdict === undefined) continue;
-    if (verdict.kind !== 'act') held.push(verdict);
-    else if (counts(verdict, rule)) return { act: verdict, rule, held, rest: rules.slice(index + 1) };
-  }
-  return { held };
-}
-
-/** The plan if no rule acts: the stall on a cause, or the first stall, or the first wait (side notes last), or settled. */
+/**
+ * The plan if no rule acts: the stall on a cause, or the first stall, or the first wait (side notes last), or settled.
+ * Never a warning.
+ */
 function planWithoutAct(o: Observed, held: readonly Held[]): Plan {
   const unsettled = held.filter((h) => h.settles !== true);
+  const waits = unsettled.filter((h) => natureOf(h.reason) !== 'warning');
   const headline =
-    unsettled.find((h) => h.namesCause) ??
-    unsettled.find((h) => h.kind === 'stalled') ??
-    unsettled.find((h) => !isSideNote(h)) ??
-    unsettled[0];
-  if (headline === undefined) return { ...settledPlan(o, held.at(-1)), held: [] };
-  return { ...headline, held: unsettled.filter((h) => h !== headline) };
+    waits.find((h) => h.namesCause) ??
+    waits.find((h) => h.kind === 'stalled') ??
+    waits.find((h) => !isSideNote(h)) ??
+    waits[0];
+  const wanted = held.findLast((h) => h.settles === true);
+  return { ...(headline ?? settledPlan(o, wanted)), held: unsettled.filter((h) => h !== headline) };
 }
 
 /** The reasons with which the operator postpones a change. The waits of later rules can follow from that. */

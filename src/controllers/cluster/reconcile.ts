@@ -12,6 +12,7 @@ import { observeAgainMs } from '../runtime/generic-controller.ts';
 import { writeStatusWithCRDFallback } from '../runtime/status.ts';
 import { clusterName } from './assess/identity.ts';
 import type { Attempt } from './attempts.ts';
+import { attemptOf, executePlan, executeQuietAct, type Actors } from './execute.ts';
 import { decide } from './decide.ts';
 import type { ClusterMemory } from './memory.ts';
 import { probeIsUnchanged } from './observe/health-probe.ts';
@@ -25,17 +26,9 @@ import { withoutNewerFields, withoutNewestFields } from './report/older-crd.ts';
 import { statusChangeEvents } from './report/plan.ts';
 import { clusterStatusOf } from './report/status.ts';
 import { reportMissingPermission, reportTooManyObjects } from './report/unobserved.ts';
-import { type Act, stepsOf } from './rules/shared/rule.ts';
+import { stepsOf } from './rules/shared/rule.ts';
 import { healthProbeIntervalMs, idleUntil } from './scheduling/idle.ts';
-import type { StepClients } from './steps/definition.ts';
-import { executeStep, isIrreversibleStep, type Step, type StepKind } from './steps/step.ts';
-
-/** The clients and hooks with which steps are executed. */
-export interface Actors extends StepClients {
-  /** Throws if another replica or operator can soon work in the namespace. */
-  readonly mayWrite: (namespace: string) => void;
-  readonly onStep: (kind: StepKind, result: 'ok' | 'failed') => void;
-}
+import { isIrreversibleStep, type Step } from './steps/step.ts';
 
 /** The dependencies of a reconcile: what it reads from, acts through, remembers in and reports to. */
 export interface Ports {
@@ -82,11 +75,13 @@ async function fullReconcile(ports: Ports, key: string): Promise<void> {
     const reported = await reportCluster(ports, key, observation, decided);
     if (bug !== undefined) throw bug;
     if (decided.kind === 'act')
-      await executePlan(ports, key, reported, decided).catch(async (error: unknown) => {
-        await executeQuietAct(ports, key, reported, decided);
-        throw error;
-      });
-    const quietMs = decided.kind === 'act' ? settledRequeueMs : await executeQuietAct(ports, key, reported, decided);
+      await executePlan(ports.actors, ports.memory.attemptsOf(key), reported.observed, decided).catch(
+        async (error: unknown) => {
+          await actQuietly(ports, key, reported, decided);
+          throw error;
+        },
+      );
+    const quietMs = decided.kind === 'act' ? settledRequeueMs : await actQuietly(ports, key, reported, decided);
     ports.memory.recordSuccess(key, observation, decided);
     if (reported === observation) ports.memory.setIdleUntil(key, idleUntil(observation));
     ports.later(key, Math.min(quietMs, requeueDelayMs(observation, decided)));
@@ -97,43 +92,15 @@ async function fullReconcile(ports: Ports, key: string): Promise<void> {
 }
 
 /**
- * Executes the steps of the plan, and throws if they repeat too often. If the same steps repeat, something else undoes
- * them. The error makes the queue back off: otherwise the two would write without a pause.
- */
-async function executePlan(
-  ports: Ports,
-  key: string,
-  { observed }: Observation,
-  { steps, message }: Plan & Act,
-): Promise<void> {
-  ports.memory.attemptsOf(key).recordLeadershipMove(observed, steps);
-  await executeSteps(ports.actors, observed, steps);
-  const { inARow, lately } = ports.memory.attemptsOf(key).recordExecutedSteps(observed.now, steps);
-  if (inARow <= maxConsecutiveRepeats && lately <= maxRepeatsPerMinute) return;
-  throw new KubeError('Undone', `${message} Something else undoes this change each time`);
-}
-
-const attemptOf = ({ cluster }: Observed, { reason }: Pick<Plan, 'reason'>, at: number): Attempt => ({
-  reason,
-  version: cluster.metadata?.generation,
-  at,
-});
-
-/**
  * Executes the quiet act, if any. Its failure does not end the reconcile. Resolves to the time until the next one.
  * Never zero: something else can undo the act each time.
  */
-async function executeQuietAct(ports: Ports, key: string, { observed }: Observation, plan: Plan): Promise<number> {
-  const { quietAct } = plan;
+async function actQuietly(ports: Ports, key: string, { observed }: Observation, { quietAct }: Plan): Promise<number> {
   if (quietAct === undefined) return settledRequeueMs;
+  const isDone = await executeQuietAct(ports.actors, ports.memory.attemptsOf(key), observed, quietAct);
+  ports.memory.noteChange(key, undefined);
+  if (!isDone) return quietRetryMs;
   const { reason, message, steps } = quietAct;
-  for (const step of steps) {
-    const error = await executeSteps(ports.actors, observed, [step]).then(() => undefined, asRequestError);
-    ports.memory.noteChange(key, undefined);
-    ports.memory.attemptsOf(key).recordQuietStep(attemptOf(observed, quietAct, observed.now), step, error);
-    // Later steps record the earlier ones as done.
-    if (error !== undefined) return quietRetryMs;
-  }
   if (steps[0].kind === 'ChangeAccount')
     ports.onDecision(
       observed.cluster,
@@ -144,37 +111,8 @@ async function executeQuietAct(ports: Ports, key: string, { observed }: Observat
   return observeAgainMs;
 }
 
-/** Returns an error of Kubernetes or etcd, and throws any other. */
-function asRequestError(error: unknown): KubeError | EtcdError {
-  if (error instanceof KubeError || error instanceof EtcdError) return error;
-  throw error;
-}
-
 /** The requeue delay after a step of the quiet act has failed. */
 const quietRetryMs = 1_000;
-
-/** Executes the steps in order. A step that fails ends the reconcile, and the next observation decides again. */
-export async function executeSteps(actors: Actors, o: Observed, steps: readonly Step[]): Promise<void> {
-  for (const step of steps) {
-    actors.mayWrite(clusterName(o).namespace);
-    try {
-      await executeStep(actors, o, step);
-    } catch (error) {
-      actors.onStep(step.kind, 'failed');
-      throw error;
-    }
-    actors.onStep(step.kind, 'ok');
-  }
-}
-
-/** How many reconciles in a row can execute the same steps before that is an error. */
-const maxConsecutiveRepeats = 5;
-
-/**
- * How often the same steps can run in a minute. More than once in two seconds, because the operator notifies a silent
- * kubelet that often.
- */
-const maxRepeatsPerMinute = 40;
 
 /** The result of `observeCluster`: an observation, a denial, `outdated`, or undefined for a deleted cluster. */
 type ObserveResult = Awaited<ReturnType<typeof observeCluster>>;

@@ -105,6 +105,7 @@ const needsToChangeMembers: readonly Need[] = [
 /** The preconditions of rules that remove a voter. */
 const needsToRemoveVoters: readonly Need[] = [
   ...needsToChangeMembers,
+  'budget',
   'compared starts',
   'own members',
   'own downgrade',
@@ -128,7 +129,7 @@ const needsToCorrectMembers: readonly Need[] = [
   'own downgrade',
 ];
 /** The preconditions of rules that restart a member that serves. */
-const needsToRestartMembers: readonly Need[] = [...needsToCorrectMembers, 'started members', 'storage'];
+const needsToRestartMembers: readonly Need[] = [...needsToCorrectMembers, 'started members', 'storage', 'budget'];
 
 /** All stages with their rules, in evaluation order. */
 export const stages: readonly Stage[] = [

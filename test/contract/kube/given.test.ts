@@ -7,7 +7,7 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
-import { executeSteps, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
+import { executeSteps, type Actors } from '../../../src/controllers/cluster/execute.ts';
 import { desiredClaim } from '../../../src/controllers/cluster/desired/claim.ts';
 import { latchOf } from '../../../src/controllers/cluster/observed/latch.ts';
 import { claimFacts } from '../../../src/controllers/cluster/observed/claim.ts';

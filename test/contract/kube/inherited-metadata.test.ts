@@ -13,7 +13,7 @@ import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { desiredMemberService } from '../../../src/controllers/cluster/desired/services.ts';
 import { desiredVoidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
 import { serviceFacts, ticketFacts } from '../../../src/controllers/cluster/observed/member.ts';
-import type { Actors } from '../../../src/controllers/cluster/reconcile.ts';
+import type { Actors } from '../../../src/controllers/cluster/execute.ts';
 import { metadataRule } from '../../../src/controllers/cluster/rules/lifecycle/metadata.rule.ts';
 import { desiredBudget } from '../../../src/controllers/cluster/rules/membership/budget.rule.ts';
 import { addressesRule } from '../../../src/controllers/cluster/rules/network/addresses.rule.ts';

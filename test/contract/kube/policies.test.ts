@@ -10,7 +10,7 @@ import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { planStatus } from '../../../src/controllers/cluster/report/plan.ts';
-import { executeSteps, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
+import { executeSteps, type Actors } from '../../../src/controllers/cluster/execute.ts';
 import { imagesRule } from '../../../src/controllers/cluster/rules/versions/images.rule.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
 import { podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';

@@ -1,5 +1,5 @@
 // Lets one rule act on real objects until it has nothing to do.
-import { executeSteps, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
+import { executeSteps, type Actors } from '../../../src/controllers/cluster/execute.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { Rule } from '../../../src/controllers/cluster/rules/shared/rule.ts';
 

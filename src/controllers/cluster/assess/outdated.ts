@@ -7,6 +7,7 @@ import type { Resources } from '../desired/amounts.ts';
 import { podHashesOf } from '../desired/pod.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
+import type { StepRefusal } from '../observed/refusals.ts';
 import { isInMemory, isLeavingMemory } from './medium.ts';
 import { isRestartDue } from './rollout/restart.ts';
 import { nextTLS, podTLS } from './tls/tls.ts';
@@ -28,6 +29,7 @@ type OutdatedInputs = Pick<
   | 'auth'
   | 'authNotes'
   | 'login'
+  | 'refusals'
 >;
 
 /** Whether the member has to change: for the spec, or for a restart that is due. Most rules ask, so it is cached. */
@@ -67,11 +69,24 @@ export const isPostponed = (o: OutdatedInputs, m: ObservedMember): boolean =>
   waitsForDowngrade(o, m) && !isLeavingMemory(o, m) && (isRestartDue(o, m) || hasOldPod(o, m, m.latch.version ?? ''));
 
 /**
- * Whether a member's Pod is outdated: it has another spec hash, an unfinished in-place resize, or a file system that
- * waits for a new Pod to grow. After a resize has begun, the Pod possibly differs from its hash.
+ * Whether a member's Pod is outdated: it has another spec hash, an unfinished in-place resize, a file system that waits
+ * for a new Pod to grow, or lacks a patch that admission blocks. After a resize has begun, the Pod possibly differs
+ * from its hash.
  */
 const hasOldPod = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
-  hasOtherHash(o, m, version) || m.pod?.resources?.open !== undefined || (m.pod !== undefined && awaitsNewPod(m));
+  hasOtherHash(o, m, version) ||
+  m.pod?.resources?.open !== undefined ||
+  (m.pod !== undefined && awaitsNewPod(m)) ||
+  blockedPatchOf(o, m) !== undefined;
+
+/** Why the member gets a change of the spec only with a new Pod: admission refuses the patch, or makes it a restart. */
+export function blockedPatchOf({ refusals, cluster }: OutdatedInputs, { pod }: ObservedMember): string | undefined {
+  if (refusals === undefined || pod === undefined) return undefined;
+  return Object.values<Partial<StepRefusal>>({ ...refusals }).find(
+    ({ needsNewPod, subject, version }) =>
+      needsNewPod && subject === pod.uid && version === cluster.metadata?.generation,
+  )?.message;
+}
 
 /** Whether the hash on the member's Pod differs from that of the desired Pod. */
 const hasOtherHash = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
@@ -91,7 +106,7 @@ export const nextPodHash = (o: OutdatedInputs, m: ObservedMember): string =>
 export function lacksOnlyResources(o: OutdatedInputs, m: ObservedMember, resources: Resources): boolean {
   const { version } = m.latch;
   if (version === undefined || version !== nextVersionOf(o, m)) return false;
-  if (hasOtherImage(o, m, version) || isRestartDue(o, m) || awaitsNewPod(m)) return false;
+  if (hasOtherImage(o, m, version) || isRestartDue(o, m) || awaitsNewPod(m) || blockedPatchOf(o, m)) return false;
   return podHashOf(o, m, { ...specForMember(o, m), resources }, version) === m.pod?.podHash;
 }
 

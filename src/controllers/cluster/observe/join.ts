@@ -62,7 +62,9 @@ export function joinMembers(cluster: ClusterName, reads: KubeReads, etcd: EtcdRe
     const pod =
       reads.pods.find((p) => mine(p) && memberNameOfObject(p) === name) ?? podFoundByName(cluster, reads, name);
     // After a deletion with cascade=orphan and an adoption, the ticket still has no owner.
-    const ticket = reads.configMaps.find((t) => (mine(t) || hasNoOwner(t)) && memberNameOfObject(t) === name);
+    const ticket = reads.configMaps.find(
+      (t) => (mine(t) || hasNoOwner(t) || isOwned(cluster, t)) && memberNameOfObject(t) === name,
+    );
     const service = reads.services.find((s) => s.metadata?.name === name && !isForeign(cluster, s));
     return joinMember(
       cluster,

@@ -2,19 +2,15 @@
 // Kubernetes ends the reconcile.
 import { randomBytes } from 'node:crypto';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
-import { parseHistoryNote, historyNoteName } from '../../../crd/helpers/history-note.ts';
 import type { MemberTarget } from '../../../etcd/endpoint.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
 import type { Name } from '../../../kube/kube.ts';
 import { claimKind, podKind, serviceKind } from '../../../kube/objects.ts';
 import { rejectOnAbort } from '../../../values/aborted.ts';
 import { deepEqual } from '../../../values/deep-equal.ts';
-import type { ClockReading } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { readClock, type WallClock } from '../../../kube/operator-clock.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
-import { findAuthNotes } from '../observed/auth/auth.ts';
-import { findTrustedCAs } from '../observed/certificates.ts';
 import type { Observed } from '../observed/observed.ts';
 import { requestedRestart } from '../observed/operation.ts';
 import { requestedRestore } from '../observed/restore/restore.ts';
@@ -28,6 +24,7 @@ import {
 } from './by-name.ts';
 import { observeCheckLeftovers } from './check.ts';
 import { compareCompaction } from './compactions.ts';
+import { configMapFacts } from './config-maps.ts';
 import { compareData } from './comparison.ts';
 import type { EtcdReads } from './etcd-reads.ts';
 import { observeAuth, observeEtcd, withEmptyLogs, withMetrics } from './etcd.ts';
@@ -35,7 +32,6 @@ import { observeRestoreProgress } from './restore/progress.ts';
 import type { Sources, ObservationContext } from './sources.ts';
 import { observeFence } from './standby/fence.ts';
 import { observeGrants } from './auth/grants.ts';
-import { withoutInvalidBundles } from './invalid-cas.ts';
 import { foreignMembers, hasClusterUID, joinMembers, joinSuccessor, retainedObjects, nameConflictsOf } from './join.ts';
 import {
   deniedOrThrow,
@@ -295,24 +291,6 @@ function buildObserved(
     ...withoutUndefined({ protection: reads.protection, schedules: reads.schedules, budget: reads.budget }),
     ...withoutUndefined({ earlier, refusals, specSize: reads.specSize }),
   };
-}
-
-/**
- * What the operator's ConfigMaps for a cluster say about its trusted CAs, its continuous backup and its authentication.
- */
-function configMapFacts(
-  cluster: ClusterName,
-  { configMaps }: LabelledObjects,
-  clock: ClockReading,
-): Pick<Observed, 'certificates' | 'history' | 'authNotes'> {
-  const mine = configMaps.filter(hasClusterUID(cluster));
-  const certificates = findTrustedCAs(cluster.name, mine);
-  return withoutUndefined({
-    certificates: certificates && withoutInvalidBundles(certificates, clock),
-    history: parseHistoryNote(mine.find(({ metadata }) => metadata?.name === historyNoteName(cluster.name))),
-    // A cluster that was deleted with cascade=orphan has left its notes, and they are still true.
-    authNotes: findAuthNotes(cluster, configMaps),
-  });
 }
 
 /** The rolling restart that open EtcdOperations request, as a field of the observation. */

@@ -75,6 +75,8 @@ export interface Observed extends ClockReading {
   readonly networkPolicy?: NetworkPolicyFacts;
   /** Objects of others with names that the cluster needs. `object`: `Kind/name`. */
   readonly taken: readonly { readonly object: string; readonly owner: string }[];
+  /** ConfigMaps that the cluster owns, and whose label has another UID, as after a restore over them. */
+  readonly mislabelled?: readonly { readonly name: string; readonly uid: string }[];
   /** PVCs and Pods that an earlier cluster with the same name left. */
   readonly retained: readonly RetainedObject[];
   /** The nodes of the members' Pods, by name. Empty where the operator is not allowed to read Nodes. */

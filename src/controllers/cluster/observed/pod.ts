@@ -1,6 +1,6 @@
 // The Pod of a member. Pure.
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
-import { findPodCondition, type Pod } from '../../../kube/objects.ts';
+import { findPodCondition, imagesOf, type Pod, type PodImages } from '../../../kube/objects.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
@@ -73,6 +73,8 @@ export interface PodFacts {
   readonly finished: boolean;
   /** Of the current or the last container. */
   readonly containerID?: string;
+  /** Absent in dumps of older operators. */
+  readonly images?: PodImages;
   /** The Pod has a new image, and the kubelet has not ended the old container yet. */
   readonly changing?: true;
   /** A webhook replaced the image when the Pod was created. */
@@ -225,12 +227,13 @@ function storageFacts(pod: Pod) {
 }
 
 /** The ID of the etcd container, and whether its image is changing or was replaced. */
-function containerIdentityFacts(pod: Pod) {
+export function containerIdentityFacts(pod: Pod) {
   const { metadata, status } = pod;
   const containerID = status?.containerStatuses?.find(({ name }) => name === 'etcd')?.containerID;
   const isFormer = containerID !== undefined && containerID === metadata?.annotations?.[annotations.formerContainer];
   return {
     containerID,
+    images: imagesOf(pod),
     changing: isFormer ? (true as const) : undefined,
     imageReplaced: hasReplacedImage(pod) ? (true as const) : undefined,
   };

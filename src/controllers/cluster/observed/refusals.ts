@@ -5,6 +5,8 @@ import type { Reason } from '../../../crd/reasons.ts';
 export interface Refusal {
   /** That of the act. */
   readonly reason: Reason;
+  /** The key of the step that has failed. Absent if the act has failed before its first step. */
+  readonly step?: string | undefined;
   /** The code and the message of the error. */
   readonly code: string;
   readonly message: string;
@@ -17,6 +19,25 @@ export interface Refusal {
   readonly at: number;
 }
 
+/**
+ * A step that has failed, or that admission has blocked. Its code is then `PatchRefused` or `WouldRestart` for the patch
+ * of a Pod, and `Overridden` for an update whose result differs.
+ */
+export interface StepRefusal extends Refusal {
+  /** How often in a row. */
+  readonly times: number;
+  /** The UID of the Pod, or the hash of the overridden step. */
+  readonly subject?: string | undefined;
+  /** The spec asks for the patch, and a new Pod would not need it. */
+  readonly needsNewPod?: true;
+}
+
+export const isBlockedPatch = ({ code }: Pick<Refusal, 'code'>): boolean =>
+  code === 'PatchRefused' || code === 'WouldRestart';
+
+export const isBlocked = (refusal: Pick<Refusal, 'code'>): boolean =>
+  isBlockedPatch(refusal) || refusal.code === 'Overridden';
+
 /** The last refusal for each target, the oldest first. */
 export interface Refusals {
   /** The act of a plan. It stays while other acts go ahead of it. */
@@ -27,6 +48,10 @@ export interface Refusals {
   readonly [target: `password ${string}`]: Refusal;
   /** A step of a quiet act, by the target of the step. */
   readonly [target: `quiet ${string}`]: Refusal;
+  /** By the key of the step. */
+  readonly [target: `step ${string}`]: StepRefusal;
+  /** The last blocked patch that was sent anyway, and has restarted its member. */
+  readonly restart?: Refusal;
 }
 
 export type RefusalTarget = keyof Refusals;

@@ -12,11 +12,12 @@ import {
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { claimFacts } from './claim.ts';
+import { containerIdentityFacts, type PodFacts } from './pod.ts';
 import { latchOf, type Latch } from './latch.ts';
 import type { RestorePodFacts } from './restore/restore.ts';
 
 /** A PVC or Pod that a deleted EtcdCluster with the same name has left. */
-export interface RetainedObject {
+export interface RetainedObject extends Pick<PodFacts, 'images' | 'containerID'> {
   readonly kind: 'Claim' | 'Pod';
   readonly name: string;
   readonly uid: string;
@@ -56,12 +57,16 @@ export function retainedClaim(claim: Claim, restorePod?: RestorePodFacts, ticket
 }
 
 /** Describes a Pod that is not of this EtcdCluster. */
-export const retainedPod = (pod: Pod): RetainedObject => ({
-  ...commonFacts('Pod', pod),
-  ...(isInitializing(pod) && { pending: true }),
-  ...(pod.metadata?.labels?.[veleroRestoreLabel] !== undefined && { isFromBackup: true }),
-  ...(isEmptyCopy(pod) && { emptyCopy: true }),
-});
+export function retainedPod(pod: Pod): RetainedObject {
+  const { images, containerID } = containerIdentityFacts(pod);
+  return {
+    ...commonFacts('Pod', pod),
+    ...(containerID !== undefined && { images, containerID }),
+    ...(isInitializing(pod) && { pending: true }),
+    ...(pod.metadata?.labels?.[veleroRestoreLabel] !== undefined && { isFromBackup: true }),
+    ...(isEmptyCopy(pod) && { emptyCopy: true }),
+  };
+}
 
 /** What PVCs and Pods have in common. */
 function commonFacts(kind: RetainedObject['kind'], object: Claim | Pod): RetainedObject {

@@ -151,6 +151,7 @@ const adviceByAdmissionError: readonly (readonly [RegExp, string])[] = [
   [/no PriorityClass with name/, 'Create the PriorityClass, or correct `spec.pod.priorityClassName`'],
   [/RuntimeClass "[^"]*" not found/, 'Create the RuntimeClass, or correct `spec.pod.runtimeClassName`'],
   [/error looking up service account/, 'Create the ServiceAccount, or correct `spec.pod.serviceAccountName`'],
+  [/no answer within|failed calling webhook/, 'Repair the admission webhooks or the API server: each write has 4 s'],
   [/violates PodSecurity/, 'Correct `spec.pod.securityContext` or `spec.pod.containerSecurityContext`'],
   [
     /usage per (Container|Pod) is|must specify (limits|requests)\./,
@@ -280,10 +281,10 @@ export interface ReportedFailure {
 
 /**
  * Whether Kubernetes refuses the step as forbidden or invalid: for example a quota, an admission policy, or a
- * PriorityClass that does not exist.
+ * PriorityClass that does not exist. Or a webhook has not answered for a minute.
  */
 const isKubernetesRefusal = (failure: ReportedFailure | undefined): failure is ReportedFailure =>
-  failure?.degrades === true && ['Forbidden', 'Invalid'].includes(failure.reason);
+  failure?.degrades === true && ['Forbidden', 'Invalid', 'Timeout', 'Unavailable'].includes(failure.reason);
 
 /**
  * Whether Kubernetes has refused the same act for a minute. Some refusals end within seconds: a new namespace has no

@@ -4,7 +4,7 @@ import { claimKind, type Claim, type ObjectMeta } from '../../../kube/objects.ts
 import { formatNotes, latchAnnotations, type Latch } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import { namespacedName, formatKeyValues, type StepDefinitions, ordinaryMemberPatch } from './definition.ts';
-import { targetResourceKinds, formatMetadata, targetDisplayNames } from './objects.ts';
+import { patchTarget, formatMetadata, targetDisplayNames } from './objects.ts';
 
 /** A step that creates, deletes, expands, adopts or releases the PVC of a member. */
 export type ClaimStep =
@@ -74,11 +74,10 @@ export interface LatchStep {
 /** How to execute and describe the step that writes a member's latch to its PVC or Pod. */
 export const latchSteps: StepDefinitions<LatchStep> = {
   Latch: {
-    execute({ kube }, o, { member, on, uid, latch, keep }) {
+    execute({ kube }, o, step) {
+      const { latch, keep } = step;
       const written = { ...latchAnnotations(latch), ...(keep === true ? { [annotations.removed]: '' } : {}) };
-      return kube.patch(targetResourceKinds[on], namespacedName(o, member), {
-        metadata: { uid, annotations: written },
-      });
+      return patchTarget(kube, o, step, { metadata: { annotations: written } });
     },
     describe: ({ on, latch, keep }) =>
       `notes on the ${targetDisplayNames[on]}${formatKeyValues({ ...latch, ...formatNotes(latch) })}${keep === true ? '; deletes the note that the member is to be removed' : ''}`,

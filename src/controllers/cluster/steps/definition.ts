@@ -3,6 +3,7 @@
 import type { Kind } from '../../../kube/objects.ts';
 import type { AddressedOrder, FeederState } from '../../../agent/protocol/feed-task.ts';
 import { labels } from '../../../crd/labels.ts';
+import { KubeError } from '../../../errors.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
 import type { Kube } from '../../../kube/kube.ts';
 import type { KubeObject, ObjectMeta } from '../../../kube/objects.ts';
@@ -58,4 +59,23 @@ export const ordinaryMemberPatch = (uid: string, metadata: ObjectMeta) => ({
 
 /** Creates the object, or updates the one with this UID. */
 export const createOrApply = <T extends KubeObject>(kube: Kube, kind: Kind<T>, object: T, uid: string | undefined) =>
-  uid === undefined ? kube.create(kind, object) : kube.apply(kind, withUID(object, uid));
+  uid === undefined ? createOrRelabel(kube, kind, object) : kube.apply(kind, withUID(object, uid));
+
+/**
+ * Creates an object that the observation lacks. If it exists with the same owner, it has lost the labels by which the
+ * operator lists it. It gets them back, and the step fails, so that the operator observes it.
+ */
+export function createOrRelabel<T extends KubeObject>(kube: Kube, kind: Kind<T>, object: T): Promise<T> {
+  const { namespace = '', name = '', labels: own, ownerReferences: [owner] = [] } = object.metadata ?? {};
+  const relabel = ({ metadata: { uid = '', ownerReferences = [] } = {} }: KubeObject) =>
+    ownerReferences.some((each) => each.uid === owner?.uid)
+      ? kube.patch(kind, { namespace, name }, { metadata: { uid, labels: own } })
+      : undefined;
+  return kube.create(kind, object).catch((error: unknown) => {
+    if (!(error instanceof KubeError) || error.code !== 'AlreadyExists') throw error;
+    return kube
+      .get(kind, { namespace, name })
+      .then(relabel)
+      .then(() => Promise.reject(error));
+  });
+}

@@ -8,7 +8,7 @@ import { wantsPasswordAuth } from '../assess/auth/login.ts';
 import { clusterName, originalUIDOf } from '../assess/identity.ts';
 import { mediumOfNewMembers } from '../assess/medium.ts';
 import { memberNamed } from '../assess/members.ts';
-import { needsNewPod } from '../assess/outdated.ts';
+import { blockedPatchOf, needsNewPod } from '../assess/outdated.ts';
 import { withSpecOf } from '../assess/rollout/trial.ts';
 import { withStorageOf } from '../assess/storage/shrink.ts';
 import { nextSize, specForMember } from '../assess/storage/volumes.ts';
@@ -109,8 +109,14 @@ export function stepsToUpdate(o: Observed, m: ObservedMember, version: string, e
 /** The step that asks Kubernetes whether it accepts the next Pod of a voter. None if the voter keeps its Pod. */
 export function dryRunNextPod(o: Observed, m: ObservedMember, version: string | undefined): Step[] {
   if (version === undefined || !needsNewPod(o, m, version)) return [];
-  return [{ ...createPodStep(o, { member: m.name, version, role: 'voter' }), kind: 'DryRunPod' }];
+  return [dryRunNewPod(o, m, version, blockedPatchOf(o, m) === undefined ? {} : { isStrict: true })];
 }
+
+export const dryRunNewPod = (o: Observed, m: ObservedMember, version: string, how: { isStrict?: true }): Step => ({
+  ...createPodStep(o, { member: m.name, version, role: 'voter' }),
+  ...how,
+  kind: 'DryRunPod',
+});
 
 /** Records version and TLS settings of the member's next Pod, if they change. */
 function latchNextPodSettings(o: Observed, m: ObservedMember, version: string): Step[] {

@@ -1,9 +1,9 @@
 // Steps on Services, on the PodDisruptionBudget, and on the metadata of any object.
+import type { Kube, Patch } from '../../../kube/kube.ts';
 import {
   disruptionBudgetKind,
   claimKind,
   configMapKind,
-  podKind,
   serviceKind,
   type DisruptionBudgetObject,
   type Kind,
@@ -18,6 +18,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isActRefused } from '../observed/refusals.ts';
 import { namespacedName, formatKeyValues, withUID, type StepDefinitions, createOrApply } from './definition.ts';
+import { patchMemberPod, type MemberPodRef } from './pod-patch.ts';
 
 /** Creates the Service, or updates the one with this UID and removes what the spec no longer sets. */
 interface ApplyService {
@@ -140,6 +141,12 @@ export interface MetadataStep {
   readonly without: RemovedFields;
 }
 
+/** The step that puts labels of the operator back on a ConfigMap. */
+export interface RestoreLabelsStep extends Pick<MetadataStep, 'name' | 'uid'> {
+  readonly kind: 'RestoreLabels';
+  readonly labels: Readonly<Record<string, string>>;
+}
+
 /** How messages name each kind of object that a step can annotate. */
 export const targetDisplayNames = {
   Claim: 'PVC',
@@ -148,23 +155,31 @@ export const targetDisplayNames = {
   Budget: 'PodDisruptionBudget',
 } as const;
 /** The Kubernetes kind of each object that a step can annotate. */
-export const targetResourceKinds: Readonly<Record<keyof typeof targetDisplayNames, Kind<KubeObject>>> = {
+const targetResourceKinds: Readonly<Record<Exclude<MetadataStep['on'], 'Pod'>, Kind<KubeObject>>> = {
   Claim: claimKind,
-  Pod: podKind,
   Ticket: configMapKind,
   Budget: disruptionBudgetKind,
 };
 
+/** Patches the metadata of the object with this UID. `member`: its name. */
+export function patchTarget(kube: Kube, o: Observed, target: MemberPodRef & Pick<MetadataStep, 'on'>, patch: Patch) {
+  const { on, member, uid } = target;
+  if (on === 'Pod') return patchMemberPod(kube, o, target, patch);
+  return kube.patch(targetResourceKinds[on], namespacedName(o, member), { metadata: { ...patch.metadata, uid } });
+}
+
 /** How to execute and describe the step that updates labels and annotations. */
-export const metadataSteps: StepDefinitions<MetadataStep> = {
+export const metadataSteps: StepDefinitions<MetadataStep | RestoreLabelsStep> = {
+  RestoreLabels: {
+    execute: ({ kube }, o, { name, uid, labels }) =>
+      kube.patch(configMapKind, namespacedName(o, name), { metadata: { uid, labels } }),
+    describe: ({ uid, labels }) => `sets on the ConfigMap with UID ${uid}${formatKeyValues(labels)}`,
+    target: ({ name }) => name,
+  },
   ApplyMetadata: {
     // A patch: an apply would drop the notes that an earlier apply wrote, and keep what the object was created with.
-    execute: ({ kube }, o, { on, name, uid, metadata, without }) =>
-      kube.patch(
-        targetResourceKinds[on],
-        namespacedName(o, name),
-        patchOf({ metadata: { ...metadata, uid } }, without),
-      ),
+    execute: ({ kube }, o, step) =>
+      patchTarget(kube, o, { ...step, member: step.name }, patchOf({ metadata: step.metadata }, step.without)),
     describe: ({ on, uid, metadata, without }) =>
       `sets on the ${targetDisplayNames[on]} with UID ${uid}${formatMetadata(metadata)}${formatRemovedFields(without)}`,
     target: ({ name }) => name,

@@ -1,6 +1,6 @@
 // Steps on the Pods of members.
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
-import { KubeError } from '../../../errors.ts';
+import { isQuotaRefusal, KubeError } from '../../../errors.ts';
 import { podKind, type ObjectMeta, type Pod } from '../../../kube/objects.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { etcdContainerName, imagesAnnotation } from '../desired/container.ts';
@@ -9,6 +9,7 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { namespacedName, type StepDefinitions, ordinaryMemberPatch } from './definition.ts';
 import { formatMetadata } from './objects.ts';
+import { asRefusedPatch, patchMemberPod, unmarkIfUnchanged } from './pod-patch.ts';
 
 /** The step that changes the etcd image of a Pod in place. */
 interface ChangeImage {
@@ -35,8 +36,11 @@ interface SetInQuorum {
 /** A step on the Pod of a member: its creation, its end, or a change of its image, metadata or readiness gate. */
 export type PodStep =
   | { readonly kind: 'CreatePod'; readonly member: string; readonly pod: Pod }
-  /** Fails if Kubernetes would refuse the next Pod of a member that still runs. */
-  | { readonly kind: 'DryRunPod'; readonly member: string; readonly pod: Pod }
+  /**
+   * Fails if Kubernetes would refuse the next Pod of a member that still runs. `isStrict`: admission has just refused a
+   * patch, so the denial of a webhook is not blamed on the old Pod.
+   */
+  | { readonly kind: 'DryRunPod'; readonly member: string; readonly pod: Pod; readonly isStrict?: true }
   | { readonly kind: 'DeletePod'; readonly member: string; readonly uid: string }
   /** For a member that works: the PodDisruptionBudget decides. */
   | { readonly kind: 'EvictPod'; readonly member: string; readonly uid: string }
@@ -68,7 +72,8 @@ export const podSteps: StepDefinitions<PodStep> = {
     },
   },
   DryRunPod: {
-    execute: ({ kube }, _, { pod }) => kube.create(podKind, pod, { dryRun: true }).catch(ignoreConflictWithOldPod),
+    execute: ({ kube }, _, { pod, isStrict }) =>
+      kube.create(podKind, pod, { dryRun: true }).catch((error: unknown) => ignoreConflictWithOldPod(error, isStrict)),
     describe: () => 'creates the next Pod as a dry run',
   },
   DeletePod: {
@@ -86,28 +91,24 @@ export const podSteps: StepDefinitions<PodStep> = {
     describe: () => 'evicts the Pod as a dry run',
   },
   AdoptPod: {
-    execute: ({ kube }, o, { member, uid, metadata }) =>
-      kube.patch(podKind, namespacedName(o, member), ordinaryMemberPatch(uid, metadata)),
+    execute: ({ kube }, o, step) => patchMemberPod(kube, o, step, ordinaryMemberPatch(step.uid, step.metadata)),
     describe: ({ uid, metadata }) => `takes over the Pod with UID ${uid}${formatMetadata(metadata)}`,
   },
   ReleasePod: {
-    execute: ({ kube }, o, { member, uid }) =>
-      kube.patch(podKind, namespacedName(o, member), {
-        metadata: { uid, labels: { [labels.clusterUID]: null, [labels.role]: null } },
-      }),
+    execute: ({ kube }, o, step) =>
+      patchMemberPod(kube, o, step, { metadata: { labels: { [labels.clusterUID]: null, [labels.role]: null } } }),
     describe: ({ uid }) => `separates the Pod with UID ${uid} from the cluster`,
   },
   ChangeImage: {
-    execute: ({ kube }, o, step) => kube.apply(podKind, imagePatch(o, step)),
+    execute: ({ kube }, o, step) =>
+      kube
+        .apply(podKind, imagePatch(o, step))
+        .then(unmarkIfUnchanged(kube, o, step), asRefusedPatch(step, 'the image')),
     describe: ({ uid, image }) => `sets the image ${image} in the Pod with UID ${uid}; its container restarts`,
   },
   TouchPod: {
-    execute: ({ kube }, o, { member, uid, at: time }) =>
-      kube.patch(
-        podKind,
-        namespacedName(o, member),
-        ordinaryMemberPatch(uid, { annotations: { [annotations.touched]: time } }),
-      ),
+    execute: ({ kube }, o, step) =>
+      patchMemberPod(kube, o, step, ordinaryMemberPatch(step.uid, { annotations: { [annotations.touched]: step.at } })),
     describe: ({ uid }) => `annotates the Pod with UID ${uid}, so that its kubelet looks at it`,
   },
   SetInQuorum: {
@@ -115,32 +116,26 @@ export const podSteps: StepDefinitions<PodStep> = {
     describe: ({ inQuorum, message }) => `sets the readiness gate to ${inQuorum ? 'True' : 'False'}: ${message}`,
   },
   SetServing: {
-    execute: ({ kube }, o, { member, uid, isServing }) =>
-      kube.patch(podKind, namespacedName(o, member), {
-        metadata: { uid, labels: { [labels.serving]: isServing ? 'true' : null } },
-      }),
+    execute: ({ kube }, o, step) =>
+      patchMemberPod(kube, o, step, { metadata: { labels: { [labels.serving]: step.isServing ? 'true' : null } } }),
     describe: ({ isServing }) => `${isServing ? 'sets' : 'removes'} the label ${labels.serving}`,
   },
   SetRole: {
-    execute: ({ kube }, o, { member, uid, role }) =>
-      kube.patch(podKind, namespacedName(o, member), { metadata: { uid, labels: { [labels.role]: role } } }),
+    execute: ({ kube }, o, step) =>
+      patchMemberPod(kube, o, step, { metadata: { labels: { [labels.role]: step.role } } }),
     describe: ({ role }) => `labels the Pod as ${role}`,
   },
 };
 
 /**
- * Matches the refusals of a new Pod that can depend on other Pods: an exceeded quota, or a denial by a webhook.
- * A webhook can count them as a quota does, and its answer does not show whether it has.
- */
-const countingRefusal = /exceeded quota|admission webhook "[^"]*" denied the request/;
-
-/**
  * Ignores an error of the dry run of a member's next Pod if the old Pod can explain it: that still has the name, and
- * counts against limits. The canary member then tries the new Pod. Rethrows any other error.
+ * counts against a quota. A webhook can count Pods too, and its answer does not show whether it has. The canary member
+ * then tries the new Pod. Rethrows any other error.
  */
-function ignoreConflictWithOldPod(error: unknown): void {
-  if (error instanceof KubeError && (error.code === 'AlreadyExists' || countingRefusal.test(error.message))) return;
-  throw error;
+function ignoreConflictWithOldPod(error: unknown, isStrict = false): void {
+  if (!(error instanceof KubeError)) throw error;
+  const isOfWebhook = /admission webhook "[^"]*" denied the request/.test(error.message);
+  if (error.code !== 'AlreadyExists' && !isQuotaRefusal(error.message) && (isStrict || !isOfWebhook)) throw error;
 }
 
 /** The step that deletes the member's Pod. None where there is no Pod, or where it is being deleted already. */

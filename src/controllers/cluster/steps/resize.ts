@@ -9,12 +9,7 @@ import { etcdContainerName } from '../desired/container.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { OpenResize, LastMemoryResize, ResizeRefusal } from '../observed/resources.ts';
 import { namespacedName, formatKeyValues, type StepDefinitions } from './definition.ts';
-
-/** Identifies a member's Pod by name and UID. */
-interface MemberPodRef {
-  readonly member: string;
-  readonly uid: string;
-}
+import { patchMemberPod, podRefusalCause, type MemberPodRef } from './pod-patch.ts';
 
 /** The step that changes the resources of a running Pod through the subresource `resize`. */
 interface ResizePod extends MemberPodRef {
@@ -74,20 +69,10 @@ function applyResize(kube: Kube, o: Observed, { member, uid, resources }: Resize
  */
 function recordResizeRefusal(kube: Kube, o: Observed, step: MemberPodRef, error: unknown): Promise<unknown> {
   if (!(error instanceof KubeError) || !(isKubeRejection(error) || error.code === 'NotFound')) throw error;
-  const message = error.message.replace(podErrorPrefix, '').replace(/\.$/, '').slice(0, 500);
+  const message = podRefusalCause(error);
   const refusal: ResizeRefusal = { generation: o.cluster.metadata?.generation ?? 0, at: o.now, message };
   return annotatePod(kube, o, step, { [annotations.resizeRefusal]: JSON.stringify(refusal) });
 }
 
-/**
- * Matches the start of an API error that names the Pod. The status names the member already, and without it the cause
- * has more room.
- */
-const podErrorPrefix = /^apply Pod \S+: (\S+ "[^"]+" is (forbidden|invalid): )?/;
-
-const annotatePod = (
-  kube: Kube,
-  o: Observed,
-  { member, uid }: MemberPodRef,
-  notes: Readonly<Record<string, string | null>>,
-) => kube.patch(podKind, namespacedName(o, member), { metadata: { uid, annotations: notes } });
+const annotatePod = (kube: Kube, o: Observed, pod: MemberPodRef, notes: Readonly<Record<string, string | null>>) =>
+  patchMemberPod(kube, o, pod, { metadata: { annotations: notes } });

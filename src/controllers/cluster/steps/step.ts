@@ -16,9 +16,11 @@ import {
   serviceSteps,
   type BudgetStep,
   type MetadataStep,
+  type RestoreLabelsStep,
   type ServiceStep,
 } from './objects.ts';
 import { imagePodSteps, restorePodSteps, type ImagePodStep, type RestorePodStep } from './other-pods.ts';
+import type { MemberPodRef } from './pod-patch.ts';
 import { podSteps, type PodStep } from './pod.ts';
 import { resizeSteps, type ResizeStep } from './resize.ts';
 import { standbySteps, type StandbyStep } from './standby/standby.ts';
@@ -26,26 +28,29 @@ import { switchSteps, type SwitchStep } from './standby/switch.ts';
 import { ticketSteps, type TicketStep } from './ticket.ts';
 
 /** One external write to Kubernetes, etcd or the feeder, as plain data. */
-export type Step =
-  | AuthStep
-  | BudgetStep
-  | CheckStep
-  | ClaimStep
-  | ClusterStep
-  | GrantStep
-  | ImagePodStep
-  | LatchStep
-  | MembershipStep
-  | MetadataStep
-  | NetworkPolicyStep
-  | PodStep
-  | ResizeStep
-  | RestorePodStep
-  | ServiceStep
-  | SpaceStep
-  | StandbyStep
-  | SwitchStep
-  | TicketStep;
+export type Step = Pick<MemberPodRef, 'restarts'> &
+  (
+    | AuthStep
+    | BudgetStep
+    | CheckStep
+    | ClaimStep
+    | ClusterStep
+    | GrantStep
+    | ImagePodStep
+    | LatchStep
+    | MembershipStep
+    | MetadataStep
+    | NetworkPolicyStep
+    | PodStep
+    | ResizeStep
+    | RestoreLabelsStep
+    | RestorePodStep
+    | ServiceStep
+    | SpaceStep
+    | StandbyStep
+    | SwitchStep
+    | TicketStep
+  );
 
 /** The name of a kind of step, such as CreatePod or AddLearner. */
 export type StepKind = Step['kind'];

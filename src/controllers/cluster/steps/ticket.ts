@@ -28,7 +28,7 @@ import type { Latch } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { latchStep, type LatchStep } from './claim.ts';
-import { namespacedName, withUID, type StepDefinitions } from './definition.ts';
+import { createOrRelabel, namespacedName, withUID, type StepDefinitions } from './definition.ts';
 
 /** A step that writes or deletes a ticket: the ConfigMap that a member's etcd needs to start. */
 export type TicketStep =
@@ -42,7 +42,7 @@ export const ticketSteps: StepDefinitions<TicketStep> = {
     // A patch: an apply would keep what the ticket was created with, such as a variable that only an earlier version
     // reads.
     execute({ kube }, o, { member, ticket, uid }) {
-      if (uid === undefined) return kube.create(configMapKind, ticket);
+      if (uid === undefined) return createOrRelabel(kube, configMapKind, ticket);
       const before = memberNamed(o, member)?.ticket?.data ?? {};
       const removed = Object.fromEntries(Object.keys(before).map((key) => [key, null]));
       const { metadata, data } = withUID(ticket, uid);

@@ -11,7 +11,7 @@ import {
 } from '../../../../src/controllers/cluster/rules/shared/rule.ts';
 import type { Reason } from '../../../../src/crd/reasons.ts';
 import { observed } from '../../../support/builders/observed.ts';
-import { refusedAct } from '../../../support/builders/refusals.ts';
+import { refusal, refusedAct } from '../../../support/builders/refusals.ts';
 
 const rule = (name: string, verdict: RuleVerdict | undefined, repairs?: true): StagedRule => ({
   name,
@@ -98,6 +98,21 @@ describe('a refused act that names what it lacks', () => {
   test('holds back repairs and quiet rules, if that is everything', () => {
     const plan = after('GrowingVolume', [lacking('everything'), repairing, quiet('grants', 'ChangingUsers')]);
     expect([plan.reason, plan.quietAct]).toEqual(['GrowingVolume', undefined]);
+  });
+});
+
+describe('behind a refused act', () => {
+  const refused = rule('serving', acts('UpdatingPods'), true);
+
+  test.each([wait('Paused', 'Paused.'), acts('ReplacingData')])('no repair passes $reason', (verdict) => {
+    const rules = [refused, rule('pause', { ...verdict, lacks: 'everything' }), repairing];
+    expect(after('UpdatingPods', rules).reason).toBe('UpdatingPods');
+  });
+
+  test('an act with the same reason for another object does not count as refused', () => {
+    const plan = { ...refusal('UpdatingPods', 'no'), step: 'SetRole shop-aaaaa' };
+    const o = observed((each) => ({ ...each, refusals: { plan } }));
+    expect(planWith([refused, repairing], o).reason).toBe('UpdatingPods');
   });
 });
 

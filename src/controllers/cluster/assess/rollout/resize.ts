@@ -22,7 +22,7 @@ import type { Observed } from '../../observed/observed.ts';
 import type { ResizeRefusal, ResourceFacts } from '../../observed/resources.ts';
 import { isInMemory } from '../medium.ts';
 import { reachableAnswerOf, isVoter } from '../members.ts';
-import { isBehindSpec, isOutdated, lacksOnlyResources } from '../outdated.ts';
+import { blockedPatchOf, isBehindSpec, isOutdated, lacksOnlyResources } from '../outdated.ts';
 import { wantedSize } from '../wanted.ts';
 
 /** The in-place resize of one member's Pod, and its state. */
@@ -55,9 +55,9 @@ const memoizedResize = memoizeByObject((o: Observed) => memoizeByObject((m: Obse
 export const isResizable = (o: Observed, m: ObservedMember): boolean =>
   ![undefined, 'Impossible'].includes(resizeOf(o, m)?.state);
 
-/** Why the first of these members that cannot be resized in place needs a new Pod. */
+/** Why the first of these members that cannot be resized or patched in place needs a new Pod. */
 export const resizeImpossibleReason = (o: Observed, members: readonly ObservedMember[]): string | undefined =>
-  members.map((m) => resizeOf(o, m)?.why).find((why) => why !== undefined);
+  members.map((m) => resizeOf(o, m)?.why ?? blockedPatchOf(o, m)).find((why) => why !== undefined);
 
 /** The hash of `spec.resources`, which identifies the target of an in-place resize. */
 export const resourcesHash = (o: Observed): string => hash(o.cluster.spec.resources);

@@ -1,7 +1,7 @@
 // Labels and annotations of existing objects follow the spec. New objects have them from the start. A member that is to
 // be removed, or was removed, keeps its metadata: the PVC then still says what the member was. The rules for Services
 // also update the labels of Services.
-import { annotations } from '../../../../crd/labels.ts';
+import { annotations, labels as labelNames } from '../../../../crd/labels.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { userFieldsOfClaim } from '../../desired/claim.ts';
 import { memberLabels, ticketName } from '../../desired/names.ts';
@@ -11,15 +11,24 @@ import type { ObservedMember } from '../../observed/member.ts';
 import { unreservedMetadata, type LabelsAndAnnotations } from '../../observed/metadata.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { MetadataStep } from '../../steps/objects.ts';
+import { refusalOfStep } from '../../steps/refusals.ts';
 import { type Step, formatStepTargets } from '../../steps/step.ts';
-import { actIfAny, withLowPriority, type Rule, type Act } from '../shared/rule.ts';
+import { actIfAny, withIndependentSteps, withLowPriority, type Rule, type Act } from '../shared/rule.ts';
 
 export const metadataRule: Rule = {
   name: 'metadata',
-  does: 'Keeps labels and annotations of PVCs, Pods, ConfigMaps and the PodDisruptionBudget as in the spec. No member restarts.',
+  does: 'Keeps labels and annotations of PVCs, Pods, ConfigMaps and the PodDisruptionBudget as in the spec.',
   avoids: 'The operator or clients no longer find a PVC or a Pod whose labels were removed.',
-  decide: (o) =>
-    withLowPriority(reconcileClaimMetadata(o) ?? reconcilePodMetadata(o) ?? reconcileTicketAndBudgetMetadata(o)),
+  decide(o) {
+    const acts = [reconcileClaimMetadata(o), reconcilePodMetadata(o), reconcileTicketAndBudgetMetadata(o)].filter(
+      (act) => act !== undefined,
+    );
+    // Objects of a kind that Kubernetes refuses do not hold back the other kinds.
+    const due = acts.find(({ steps }) => steps.some((step) => refusalOfStep(o, step) === undefined));
+    const [first] = acts;
+    const all = acts.flatMap(({ steps }) => steps);
+    return withIndependentSteps(withLowPriority(due ?? (first && actIfAny(first.reason, first.message, all))));
+  },
 };
 
 function reconcileClaimMetadata(o: Observed) {
@@ -46,7 +55,9 @@ const lostLabels = (o: Observed, member: string, live: { unlabelled?: true } | u
 function reconcileTicketAndBudgetMetadata(o: Observed) {
   const fields = withInherited(clusterName(o));
   const { name } = clusterName(o);
+  const own = { [labelNames.clusterUID]: clusterName(o).uid };
   const steps = [
+    ...(o.mislabelled ?? []).map((each): Step => ({ kind: 'RestoreLabels', ...each, labels: own })),
     ...membersWithManagedMetadata(o).flatMap((m) =>
       applyMetadataSteps({ on: 'Ticket', name: ticketName(m.name), live: m.ticket, fields }),
     ),

@@ -3,6 +3,7 @@
 import { labels } from '../../../../crd/labels.ts';
 import { quorumSize } from '../../../../etcd/quorum.ts';
 import type { DisruptionBudgetObject } from '../../../../kube/objects.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { canVoteBeforeServing } from '../../assess/announcement.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { caughtUpLagEntries, isLearner, lagOf, neverJoined, voterCount } from '../../assess/members.ts';
@@ -10,7 +11,7 @@ import { clusterLabels, type ClusterName, type Role } from '../../desired/names.
 import { memberSelector } from '../../desired/services.ts';
 import { matchesDesired, ownedObjectMetadata } from '../../desired/user-fields.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { act, type Act, type Rule } from '../shared/rule.ts';
+import { act, withLowPriority, type Act, type Rule } from '../shared/rule.ts';
 import { departureOf } from './leaving.ts';
 
 export const budgetRule: Rule = {
@@ -43,19 +44,21 @@ function removeBudget({ budget }: Observed, isManaged: boolean): Act | undefined
   const uid = budget?.metadata?.uid;
   if (uid === undefined) return undefined;
   const why = isManaged ? 'with one voter it would only block drains' : 'spec.disruptionBudget is None';
-  return act('RemovingBudget', `The operator deletes the PodDisruptionBudget, because ${why}.`, [
-    { kind: 'DeleteBudget', uid },
-  ]);
+  const message = `The operator deletes the PodDisruptionBudget, because ${why}.`;
+  return withLowPriority(act('RemovingBudget', message, [{ kind: 'DeleteBudget', uid }]));
 }
 
 function applyBudget({ budget }: Observed, desired: DisruptionBudgetObject): Act | undefined {
   if (budget !== undefined && matchesDesired(budget, desired)) return undefined;
   const uid = budget?.metadata?.uid;
   const message = `The operator updates the PodDisruptionBudget: at least ${String(desired.spec?.minAvailable)} voters must stay.`;
-  return act('ApplyingBudget', message, [
-    { kind: 'ApplyBudget', budget: desired, ...(uid === undefined ? {} : { uid }) },
-  ]);
+  const step = { kind: 'ApplyBudget', budget: desired, ...(uid === undefined ? {} : { uid }) } as const;
+  return { ...act('ApplyingBudget', message, [step]), lacks: keepsQuorum(budget, desired) ? [] : ['budget'] };
 }
+
+/** A stricter budget also does. */
+const keepsQuorum = (live: DisruptionBudgetObject | undefined, { spec }: DisruptionBudgetObject): boolean =>
+  Number(live?.spec?.minAvailable) >= Number(spec?.minAvailable) && deepEqual(live?.spec?.selector, spec?.selector);
 
 export const minAvailable = (voters: number): number => quorumSize(voters);
 

@@ -262,9 +262,18 @@ function waitIfRemovalUnsafe(o: Observed, m: ObservedMember): RuleVerdict | unde
     return wait('WaitingForVoters', message, { next: describePendingRemoval(o, m, 'more voters are healthy') });
   }
   const apart = isHealthy(m) ? disconnectedWithout(o, m) : [];
-  if (apart.length === 0) return undefined;
+  if (apart.length === 0) return waitForPatchedVoters(o, m);
   const message = `Without ${m.name}, ${formatMemberNames(apart)} would have no connection to a quorum.`;
   return wait('WaitingForConnections', message, { next: describePendingRemoval(o, m, 'the others are connected') });
+}
+
+/** Keeps a healthy voter while a patch restarts another one, or while admission keeps the role label from all others. */
+function waitForPatchedVoters(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const others = healthyVoters(o).filter((each) => each !== m);
+  const isNeeded = others.some(({ pod }) => pod?.changing) || others.every(({ pod }) => pod?.role === 'learner');
+  if (!isHealthy(m) || !isNeeded) return undefined;
+  const next = describePendingRemoval(o, m, 'the others stay up, and get clients');
+  return wait('WaitingForVoters', `The cluster still needs ${m.name}.`, { next });
 }
 
 /** Removes the voter from etcd. The reason is noted on the PVC first: it decides later whether the PVC is deleted. */

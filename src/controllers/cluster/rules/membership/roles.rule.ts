@@ -5,8 +5,9 @@ import { formatMemberNames } from '../../assess/members.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { setRole } from '../../steps/pod.ts';
+import { refusalOfStep } from '../../steps/refusals.ts';
 import { type Step, formatStepTargets } from '../../steps/step.ts';
-import { actIfAny, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
+import { actIfAny, wait, withIndependentSteps, type Rule, type RuleVerdict } from '../shared/rule.ts';
 import { awaitsConnections, describeMissingConnections, readinessGateSteps } from './readiness.ts';
 
 export const rolesRule: Rule = {
@@ -17,13 +18,13 @@ export const rolesRule: Rule = {
 };
 
 function updateRolesAndGates(o: Observed): RuleVerdict | undefined {
-  const steps = o.members.flatMap((m) => [...roleLabelSteps(m), ...readinessGateSteps(o, m)]);
+  const steps = o.members.flatMap((m) => memberSteps(o, m));
   const degraded = steps.find((step) => step.kind === 'SetInQuorum' && step.reason === 'Degraded');
   const message =
     degraded?.kind === 'SetInQuorum'
       ? `The operator takes ${degraded.member} out of the client Service. ${degraded.message}`
       : `The operator updates role and readiness of ${formatStepTargets(steps)}, as etcd reports them.`;
-  return actIfAny('UpdatingPods', message, steps);
+  return withIndependentSteps(actIfAny('UpdatingPods', message, steps));
 }
 
 /**
@@ -41,6 +42,13 @@ function waitForConnections(o: Observed): RuleVerdict | undefined {
       `If this stays, look for a NetworkPolicy that blocks port ${String(peerPort)} between the members, ` +
       `or port ${String(metricsPort)} from the operator.`,
   });
+}
+
+/** A gate does not open while Kubernetes refuses the role label: the Pod would be Ready, and in no client Service. */
+function memberSteps(o: Observed, m: ObservedMember): readonly Step[] {
+  const label = roleLabelSteps(m);
+  const isHeldBack = m.pod?.inQuorum === false && label.some((step) => refusalOfStep(o, step) !== undefined);
+  return isHeldBack ? label : [...label, ...readinessGateSteps(o, m)];
 }
 
 function roleLabelSteps(m: ObservedMember): Step[] {

@@ -8,7 +8,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { applyMemberService } from '../../steps/objects.ts';
 import { formatStepTargets } from '../../steps/step.ts';
-import { actIfAny, withLowPriority, type Rule } from '../shared/rule.ts';
+import { actIfAny, withIndependentSteps, withLowPriority, type Rule } from '../shared/rule.ts';
 
 export const addressesRule: Rule = {
   name: 'addresses',
@@ -17,11 +17,9 @@ export const addressesRule: Rule = {
   decide(o) {
     const steps = o.members.filter((m) => needsMemberService(o, m)).flatMap((m) => applyMemberService(o, m));
     const names = formatStepTargets(steps);
-    return withLowPriority(
-      actIfAny('ApplyingMemberServices', `The operator creates or updates the Services of members: ${names}.`, steps, {
-        next: 'Members that are connected stay connected.',
-      }),
-    );
+    const message = `The operator creates or updates the Services of members: ${names}.`;
+    const next = 'Members that are connected stay connected.';
+    return withIndependentSteps(withLowPriority(actIfAny('ApplyingMemberServices', message, steps, { next })));
   },
 };
 

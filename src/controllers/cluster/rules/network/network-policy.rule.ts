@@ -10,7 +10,7 @@ import {
 import { isSwitching } from '../../assess/standby/standby.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { applyNetworkPolicyStep } from '../../steps/network-policy.ts';
-import { act, stalled, withLowPriority, type Act, type Held, type Rule } from '../shared/rule.ts';
+import { act, stalled, withIndependentSteps, withLowPriority, type Act, type Held, type Rule } from '../shared/rule.ts';
 import { waitForOldCluster } from '../shared/terminating.ts';
 import { policyNameOf, policyObstacle } from './network-policy.ts';
 
@@ -34,7 +34,8 @@ function applyNetworkPolicy(o: Observed): Act | undefined {
   const isMissing = o.networkPolicy?.live === undefined;
   const message = `The operator ${isMissing ? 'creates' : 'updates'} the NetworkPolicy ${policyNameOf(o)}. No member restarts.`;
   const doing = act('ApplyingNetworkPolicy', message, [applyNetworkPolicyStep(o)]);
-  return isMissing && isBeforeFirstPod(o) ? { ...doing, lacks: 'everything' } : withLowPriorityIfRefused(o, doing);
+  if (isMissing && isBeforeFirstPod(o)) return { ...doing, lacks: 'everything' };
+  return withIndependentSteps(withLowPriorityIfRefused(o, doing));
 }
 
 function removeNetworkPolicy(o: Observed): Act | undefined {

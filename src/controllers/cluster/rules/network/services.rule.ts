@@ -14,13 +14,14 @@ import {
 import {
   fieldNamesOn,
   isAsDesired,
+  matchesDesired,
   removedFields,
   withInherited,
   type RemovedFields,
 } from '../../desired/user-fields.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Step } from '../../steps/step.ts';
-import { actIfAny, withLowPriority, type Rule } from '../shared/rule.ts';
+import { actIfAny, type Rule } from '../shared/rule.ts';
 
 type ClientServiceSpec = EtcdClusterSpec['service'];
 
@@ -36,9 +37,15 @@ export const clusterServicesRule: Rule = {
       ...peers,
       ...client,
     ]);
-    return peers.length > 0 ? act : withLowPriority(act);
+    return act && { ...act, isIndependent: true, lacks: namesMembers(o) ? [] : ['no refusal'] };
   },
 };
+
+/** Whether the peers Service gives all members their DNS names. No rule needs its other fields. */
+function namesMembers(o: Observed): boolean {
+  const desired = desiredPeersService(clusterName(o));
+  return matchesDesired(liveServiceOf(o, desired)?.spec, { ...desired.spec, ports: undefined });
+}
 
 function peersServiceSteps(o: Observed): Step[] {
   const service = desiredPeersService(clusterName(o));

@@ -2,7 +2,7 @@
 // Pod targets can ignore readiness gates, but not the selector.
 import { wantsLoadBalancer, isPaused } from '../../assess/wanted.ts';
 import { type Step, formatStepTargets } from '../../steps/step.ts';
-import { actIfAny, type Rule } from '../shared/rule.ts';
+import { actIfAny, withIndependentSteps, type Rule } from '../shared/rule.ts';
 import { hasStaleServingLabel, selectsServingLabel } from './client-service.ts';
 
 export const servingRule: Rule = {
@@ -18,10 +18,7 @@ export const servingRule: Rule = {
         : [],
     );
     const names = formatStepTargets(steps);
-    return actIfAny(
-      'UpdatingPods',
-      `The operator updates for the load balancer whether ${names} can get clients.`,
-      steps,
-    );
+    const message = `The operator updates for the load balancer whether ${names} can get clients.`;
+    return withIndependentSteps(actIfAny('UpdatingPods', message, steps));
   },
 };

@@ -39,6 +39,11 @@ export interface Act extends VerdictMessages {
   readonly steps: Steps;
   /** The needs that are unmet while the act is refused. Default: `no refusal`, which holds back all but repairs. */
   readonly lacks?: UnmetNeeds;
+  /**
+   * No step needs an earlier one, so they go ahead of one that is refused. Those that admission blocks hold back only
+   * what `lacks` names.
+   */
+  readonly isIndependent?: true;
 }
 
 /** A verdict that executes nothing. `wait` ends by itself; for `stalled` a person must act. */
@@ -107,6 +112,8 @@ export function actIfAny(
 /** Marks an act that no rule depends on. While anything is refused, the acts of later rules go first. */
 export const withLowPriority = (act: Act | undefined): Act | undefined => act && { ...act, lacks: [] };
 
+export const withIndependentSteps = (act: Act | undefined): Act | undefined => act && { ...act, isIndependent: true };
+
 /** Marks a verdict after which all later rules are skipped, also while its act is refused. */
 export const blockingAllRules = <V extends RuleVerdict | undefined>(verdict: V): V =>
   verdict && { ...verdict, lacks: 'everything' };
@@ -132,6 +139,7 @@ export const needs = {
   'compared starts': 'no member that has started waits for the comparison of its data',
   'known alarms': 'etcd has raised no alarm that this operator does not know',
   storage: 'volumes have their size',
+  budget: 'the PodDisruptionBudget selects the voters, and keeps a quorum of them',
   'one membership list': 'all members answer the same membership list',
   'no defragmentation': 'no member defragments its database',
   'own members': 'the operator created all members',

@@ -133,7 +133,8 @@ describe('a member', () => {
   });
 
   test('does not have a ticket that an earlier cluster still owns', () => {
-    const [a] = joined({ pods: [pod('a')], configMaps: [ticket('a', ofEarlierCluster('a'))] });
+    const ownerReferences = [{ apiVersion: '', kind: 'EtcdCluster', name: 'shop', uid: 'an-earlier-one' }];
+    const [a] = joined({ pods: [pod('a')], configMaps: [ticket('a', { ...ofEarlierCluster('a'), ownerReferences })] });
     expect(a).not.toHaveProperty('ticket');
   });
 

@@ -1,7 +1,7 @@
 // The operator executes steps one by one, each only while it holds the Lease.
 import { expect, test } from '@jest/globals';
 import { feederClient } from '../../../../../src/agent/protocol/feeder-client.ts';
-import { executeSteps } from '../../../../../src/controllers/cluster/reconcile.ts';
+import { executeSteps } from '../../../../../src/controllers/cluster/execute.ts';
 import type { Step } from '../../../../../src/controllers/cluster/steps/step.ts';
 import { Bug } from '../../../../../src/errors.ts';
 import { FakeEtcd } from '../../../../support/fakes/etcd.ts';

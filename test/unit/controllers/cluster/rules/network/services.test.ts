@@ -146,6 +146,6 @@ describe('the step', () => {
   test('is overtaken by all other rules while Kubernetes refuses the client Service, but not for the peers Service', () => {
     const verdict = (...modifiers: Modifier[]) => clusterServicesRule.decide(observed(...modifiers));
     expect(verdict(withSpec({ service: loadBalancer }))).toMatchObject({ lacks: [] });
-    expect(verdict(beforeBootstrap)).not.toHaveProperty('lacks');
+    expect(verdict(beforeBootstrap)).toMatchObject({ lacks: ['no refusal'] });
   });
 });

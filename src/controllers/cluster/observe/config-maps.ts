@@ -1,0 +1,31 @@
+// The ConfigMaps of a cluster, other than tickets.
+import { parseHistoryNote, historyNoteName } from '../../../crd/helpers/history-note.ts';
+import { findAuthNotes } from '../observed/auth/auth.ts';
+import { findTrustedCAs } from '../observed/certificates.ts';
+import { withoutInvalidBundles } from './invalid-cas.ts';
+import type { ClockReading } from '../../../values/time.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import type { ClusterName } from '../desired/names.ts';
+import type { Observed } from '../observed/observed.ts';
+import { hasClusterUID, isOwned } from './join.ts';
+import type { LabelledObjects } from './kube.ts';
+
+/**
+ * What the operator's ConfigMaps for a cluster say about its trusted CAs, its continuous backup and its authentication.
+ */
+export function configMapFacts(
+  cluster: ClusterName,
+  { configMaps }: LabelledObjects,
+  clock: ClockReading,
+): Pick<Observed, 'certificates' | 'history' | 'authNotes' | 'mislabelled'> {
+  const mine = configMaps.filter((each) => hasClusterUID(cluster)(each) || isOwned(cluster, each));
+  const mislabelled = mine.filter((each) => !hasClusterUID(cluster)(each)).map(({ metadata }) => metadata ?? {});
+  const certificates = findTrustedCAs(cluster.name, mine);
+  return withoutUndefined({
+    certificates: certificates && withoutInvalidBundles(certificates, clock),
+    history: parseHistoryNote(mine.find(({ metadata }) => metadata?.name === historyNoteName(cluster.name))),
+    // A cluster that was deleted with cascade=orphan has left its notes, and they are still true.
+    authNotes: findAuthNotes(cluster, configMaps),
+    mislabelled: mislabelled.length === 0 ? undefined : mislabelled.map(({ name = '', uid = '' }) => ({ name, uid })),
+  });
+}

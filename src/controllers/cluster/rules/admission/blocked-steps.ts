@@ -1,0 +1,85 @@
+// What becomes of an act whose steps admission has blocked or overridden. Pure.
+// Danger avoided: one field that a policy changes stops all other work, such as the replacement of a lost member.
+import { exponentialDelayMs, type BackOff } from '../../../../values/backoff.ts';
+import { withFullStop } from '../../../../values/sentence.ts';
+import { isLearner } from '../../assess/members.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { isBlocked, isBlockedPatch, type StepRefusal } from '../../observed/refusals.ts';
+import { isOptionalPatch, refusalOfStep } from '../../steps/refusals.ts';
+import { formatStepTargets, type Step } from '../../steps/step.ts';
+import { stalled, wait, type Act, type Held } from '../shared/rule.ts';
+import { isUrgentPatch } from './restart.ts';
+
+/** The parts of an act. */
+export interface SplitAct {
+  /** The steps that the plan can execute. */
+  readonly act?: Act | undefined;
+  /** Why the others wait, and what that holds back. */
+  readonly held?: Held;
+  /** Those of the others whose back-off has ended. They are executed as a quiet act, so that the status stays. */
+  readonly retry?: Act | undefined;
+}
+
+interface RefusedStep {
+  readonly step: Step;
+  readonly refusal: StepRefusal;
+}
+
+const backOff: BackOff = { firstMs: 2_000, maxMs: 60_000 };
+
+/** With this back-off, about a minute. */
+const attemptsBeforeStall = 6;
+
+/**
+ * Takes the blocked steps out of an act. If its steps depend on each other, it stays whole, and fails as any refused act
+ * does. An overridden write does not fail, so such an act waits when nothing else is left of it.
+ */
+export function splitAct(o: Observed, whole: Act): SplitAct {
+  const all = whole.steps.flatMap((step): RefusedStep[] => {
+    const refusal = refusalOfStep(o, step);
+    return refusal === undefined ? [] : [{ step, refusal }];
+  });
+  if (all.length === 0) return { act: whole };
+  const fresh = whole.steps.filter((step) => !all.some((each) => each.step === step));
+  const skipped = stepsOf(all.filter(({ step, refusal }) => isBlockedPatch(refusal) && isOptionalPatch(o, step)));
+  const refused = all.filter(({ step }) => !skipped.includes(step));
+  const isOverridden = fresh.length === 0 && refused.every(({ refusal }) => refusal.code === 'Overridden');
+  const needed = whole.steps.filter((step) => !skipped.includes(step));
+  if (whole.isIndependent !== true && !isOverridden) return { act: withSteps(whole, needed) };
+  const blocked = refused.filter(({ refusal }) => isBlocked(refusal));
+  // The first failure ends an act, so the steps that have failed take turns.
+  const failed = refused.filter((each) => !blocked.includes(each)).toSorted((a, b) => a.refusal.at - b.refusal.at);
+  const act = withSteps(whole, fresh.length > 0 ? fresh : stepsOf(failed));
+  const [first] = blocked;
+  if (first === undefined) return { act };
+  const due = blocked.filter(({ refusal }) => o.now - refusal.at >= exponentialDelayMs(backOff, refusal.times - 1));
+  return { act, held: waitForAdmission(o, whole, first, blocked.slice(1)), retry: withSteps(whole, stepsOf(due)) };
+}
+
+const stepsOf = (refused: readonly RefusedStep[]): readonly Step[] => refused.map(({ step }) => step);
+
+const withSteps = (act: Act, [first, ...rest]: readonly Step[]): Act | undefined =>
+  first && { ...act, steps: [first, ...rest] };
+
+/** A warning if nothing needs the steps. Otherwise a wait, and after a minute a stall. */
+function waitForAdmission(o: Observed, act: Act, { step, refusal }: RefusedStep, others: readonly RefusedStep[]): Held {
+  const also = others.length === 0 ? '' : ` Also affected: ${formatStepTargets(stepsOf(others))}.`;
+  const message = `${withFullStop(refusal.message)}${also}`;
+  const { lacks = act.isIndependent === true ? [] : (['no refusal'] as const) } = act;
+  const exempt = 'Exempt the object from the admission policy, or make the spec agree with the policy.';
+  const action = refusal.needsNewPod === true ? 'Nothing: the member gets a new Pod in a rollout.' : exempt;
+  if (lacks.length === 0 && !(isBlockedPatch(refusal) && isUrgentPatch(o, step)))
+    return wait('FieldOverridden', message, { action });
+  // A learner can be the member that makes the restart possible.
+  if (refusal.times >= attemptsBeforeStall && !(isBlockedPatch(refusal) && o.members.some(isLearner)))
+    return stalled(act.reason, message, {
+      next: 'The operator tries again every minute.',
+      action: exempt,
+      lacks,
+      namesCause: true,
+    });
+  const next = isBlockedPatch(refusal)
+    ? 'The member restarts when all other voters are healthy, and the quorum does not need it.'
+    : 'What needs this field waits. The operator tries again.';
+  return wait(act.reason, message, { next, lacks });
+}

@@ -1,0 +1,102 @@
+// The restart of a member for a patch of its Pod that admission blocks. A patch that the spec asks for takes another
+// way: the member counts as outdated, and gets a new Pod in a rollout (assess/outdated.ts). Pure.
+// Danger avoided: such a patch restarts two voters, or one that the quorum needs.
+import { failuresTolerated } from '../../../../etcd/quorum.ts';
+import { isCreatedAfter } from '../../../../values/time.ts';
+import { disconnectedWithout } from '../../assess/connections.ts';
+import { diagnose } from '../../assess/diagnosis/diagnose.ts';
+import { hasProcess } from '../../assess/diagnosis/server.ts';
+import { isStartAwaited } from '../../assess/integrity/starts.ts';
+import { isInMemory } from '../../assess/medium.ts';
+import { isLearner, isOnCordonedNode, memberNamed, voterCount, voters } from '../../assess/members.ts';
+import { doesAnotherServe } from '../../assess/membership/withdrawal.ts';
+import { isPaused } from '../../assess/wanted.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { StepRefusal } from '../../observed/refusals.ts';
+import { dryRunNewPod } from '../../steps/member.ts';
+import { deletePod } from '../../steps/pod.ts';
+import { isOptionalPatch, refusalOfStep } from '../../steps/refusals.ts';
+import { stepTargetOf, type Step } from '../../steps/step.ts';
+import { mayRestartNow } from '../membership/withdrawal.ts';
+import { selectsServingLabel } from '../network/client-service.ts';
+import { actIfAny, withLowPriority, type Act } from '../shared/rule.ts';
+
+/** Whether the patch decides if the member gets clients, or counts in the budget. Such a patch waits for no window. */
+export function isUrgentPatch(o: Observed, step: Step): boolean {
+  const m = memberNamed(o, stepTargetOf(step));
+  if (step.kind === 'SetServing') return selectsServingLabel(o);
+  if (step.kind === 'Latch') return step.latch.started !== undefined || step.latch.data === 'Differs';
+  return step.kind === 'SetRole' || m?.pod === undefined || m.pod.unlabelled === true;
+}
+
+/** The act that takes the place of this one, if it can restart one member for a blocked patch. */
+export function restartForPatch(o: Observed, { steps, isIndependent }: Act): Act | undefined {
+  for (const step of isIndependent === true ? steps : steps.slice(0, 1)) {
+    const refusal = refusalOfStep(o, step);
+    const m = refusal && memberNamed(o, stepTargetOf(step));
+    if (refusal === undefined || m === undefined || isOptionalPatch(o, step)) continue;
+    const message = `The operator restarts ${m.name}. ${refusal.message}.`;
+    const restart = actIfAny('RestartingMember', message, restartSteps(o, m, step, refusal));
+    if (restart !== undefined && canRestart(o, m)) return withLowPriority(restart);
+  }
+  return undefined;
+}
+
+function restartSteps(o: Observed, m: ObservedMember, step: Step, refusal: StepRefusal): readonly Step[] {
+  if (refusal.code === 'PatchRefused') return isRoleDueInNewPod(o, m, step, refusal) ? newVoterPodSteps(o, m) : [];
+  if (refusal.code !== 'WouldRestart') return [];
+  const isDue = isUrgentPatch(o, step) || isLearner(m) || (refusal.needsNewPod !== true && mayRestartNow(o));
+  return isDue ? [{ ...step, restarts: true }] : [];
+}
+
+/** A new Pod of a voter has the label from the start. If it has not, admission removes it, and another would not help. */
+const isRoleDueInNewPod = (o: Observed, m: ObservedMember, step: Step, { since }: StepRefusal): boolean =>
+  step.kind === 'SetRole' &&
+  step.role === 'voter' &&
+  !isInMemory(o, m) &&
+  !isOnCordonedNode(o, m) &&
+  !isCreatedAfter(m.pod?.createdAt ?? 0, since);
+
+/** The budget does not select the Pod yet, so an eviction would add nothing. */
+const newVoterPodSteps = (o: Observed, m: ObservedMember): readonly Step[] => [
+  dryRunNewPod(o, m, m.latch.version ?? '', { isStrict: true }),
+  ...deletePod(m),
+];
+
+/** Kubelets report a restart late, and that of a sidecar leaves no mark on the Pod. */
+const pauseBetweenMembersMs = 30_000;
+
+/** A policy can change the image anew at each patch, and each restart causes further patches. */
+const pauseForSameMemberMs = 300_000;
+
+function canRestart(o: Observed, m: ObservedMember): boolean {
+  if (isPaused(o)) return false;
+  if (isLearner(m)) return true;
+  const last = o.refusals?.restart;
+  const pauseMs = last?.step?.endsWith(` ${m.name}`) === true ? pauseForSameMemberMs : pauseBetweenMembersMs;
+  if (last !== undefined && o.now - last.at < pauseMs) return false;
+  return (!m.answer.reachable && m.pod !== undefined && !hasProcess(diagnose(o, m).server)) || isSpare(o, m);
+}
+
+/** Whether all other voters work and stay, and are a connected quorum that serves the clients of this one. */
+function isSpare(o: Observed, m: ObservedMember): boolean {
+  const others = voters(o).filter((other) => other !== m);
+  const { clients, health } = diagnose(o, m);
+  const hasClients = clients.state === 'routed' && m.pod?.role === 'voter';
+  return (
+    failuresTolerated(voterCount(o), others.length + 1) >= 1 &&
+    others.every((other) => isSteady(o, other)) &&
+    disconnectedWithout(o, m).length === 0 &&
+    Object.keys(o.budget?.status?.disruptedPods ?? {}).length === 0 &&
+    health.state !== 'defragmenting' &&
+    (!hasClients || doesAnotherServe(o, m))
+  );
+}
+
+function isSteady(o: Observed, m: ObservedMember): boolean {
+  const { server, health } = diagnose(o, m);
+  const isStaying = m.pod?.changing !== true && (m.pod?.stoppingSince ?? m.pod?.withdrawnAt) === undefined;
+  const isVerified = !isStartAwaited(o, m) && m.latch.data !== 'Differs';
+  return health.state === 'healthy' && server.state === 'ready' && isStaying && isVerified;
+}

@@ -1,0 +1,82 @@
+// The one way in which steps patch the Pod of a member. Admission can refuse any patch, or change an image in it.
+// Danger avoided: a new label restarts all members in the same second. So a dry run goes first.
+import { annotations } from '../../../crd/labels.ts';
+import { isKubeRejection, isUnauthenticated, KubeError, PodPatchError } from '../../../errors.ts';
+import type { Kube, Patch } from '../../../kube/kube.ts';
+import { imagesOf, podKind, restartedContainer, type Pod } from '../../../kube/objects.ts';
+import { etcdContainerName } from '../desired/container.ts';
+import type { Observed } from '../observed/observed.ts';
+import type { PodFacts } from '../observed/pod.ts';
+import { namespacedName } from './definition.ts';
+
+/** What each step has that patches the Pod of a member. */
+export interface MemberPodRef {
+  readonly member: string;
+  readonly uid: string;
+  /** The plan knows that the patch restarts the member, and allows it: see rules/admission/restart.ts. */
+  readonly restarts?: true;
+}
+
+/** Fails with a PodPatchError if admission refuses the patch, or if it would restart a container against the plan. */
+export function patchMemberPod(kube: Kube, o: Observed, ref: MemberPodRef, { metadata }: Patch): Promise<unknown> {
+  const at = namespacedName(o, ref.member);
+  const pod = startedPod(o, ref);
+  const field = firstChangedField(metadata, pod);
+  const patch = { metadata: { ...metadata, uid: ref.uid } };
+  const send = (sent: Patch) => kube.patch(podKind, at, sent).catch(asRefusedPatch(ref, field));
+  if (pod?.images === undefined) return send(patch);
+  if (ref.restarts === true) {
+    const notes = { ...metadata?.annotations, [annotations.formerContainer]: pod.containerID ?? '' };
+    return send({ metadata: { ...patch.metadata, annotations: notes } }).then(unmarkIfUnchanged(kube, o, ref));
+  }
+  const { images } = pod;
+  return send({ ...patch, dryRun: true }).then((patched) => {
+    const container = restartedContainer(images, patched);
+    if (container === undefined) return send(patch);
+    const cause = `admission changes the image of the container ${container}`;
+    const message = `Kubernetes would restart Pod ${ref.member} at an update of ${field}: ${cause}`;
+    throw new PodPatchError('Invalid', message, 'WouldRestart');
+  });
+}
+
+/** Admission can also keep the old image. The Pod then must not count as about to restart, which would never end. */
+export const unmarkIfUnchanged = (kube: Kube, o: Observed, ref: MemberPodRef) => (written: Pod) => {
+  if (imagesOf(written)[etcdContainerName] !== startedPod(o, ref)?.images?.[etcdContainerName]) return written;
+  const metadata = { uid: ref.uid, annotations: { [annotations.formerContainer]: null } };
+  return kube.patch(podKind, namespacedName(o, ref.member), { metadata });
+};
+
+/** Rethrows a lasting refusal as a PodPatchError. Not for a permission that the operator lacks: no new Pod cures that. */
+export const asRefusedPatch =
+  ({ member }: MemberPodRef, field: string) =>
+  (error: unknown): never => {
+    if (!(error instanceof KubeError) || !isKubeRejection(error)) throw error;
+    if (isUnauthenticated(error) || /User "[^"]*" cannot \w+ resource/.test(error.message)) throw error;
+    const message = `Kubernetes refuses an update of ${field} of Pod ${member}: ${podRefusalCause(error)}`;
+    throw new PodPatchError(error.code, message, 'PatchRefused');
+  };
+
+/** The answer without the name of the Pod, and without the difference that Kubernetes prints after the first line. */
+export const podRefusalCause = ({ message }: KubeError): string =>
+  message
+    .replace(/^\w+ Pod \S+: ((\S+ )?"[^"]+" is (forbidden|invalid): )?/, '')
+    .replace(/\.?(\n.*)?$/s, '')
+    .slice(0, 500);
+
+type StartedPod = Pick<PodFacts, 'images' | 'containerID' | 'labels' | 'annotations'>;
+
+/** The Pod, if a container can be running in it and would start again. The kubelet reports a start late. */
+function startedPod({ members, retained }: Observed, { uid }: MemberPodRef): StartedPod | undefined {
+  const { pod, ticket } = members.find((m) => m.pod?.uid === uid) ?? {};
+  if (pod === undefined) return retained.find((each) => each.uid === uid && !each.deleting);
+  return pod.deleting || (ticket === undefined && pod.container.state !== 'running') ? undefined : pod;
+}
+
+function firstChangedField(metadata: Patch['metadata'], pod: StartedPod = {}): string {
+  const changed = (['labels', 'annotations'] as const).flatMap((part) =>
+    Object.entries(metadata?.[part] ?? {})
+      .filter(([name, value]) => name !== annotations.given && (value ?? undefined) !== pod[part]?.[name])
+      .map(([name]) => `metadata.${part}.${name}`),
+  );
+  return changed[0] ?? 'metadata';
+}
