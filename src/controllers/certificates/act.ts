@@ -157,8 +157,11 @@ function promoteNextAuthority(secret: Secret): Record<string, string> {
  * Until when the former CA stays trusted: until all its certificates have expired. A person who asks for another CA
  * does not want to wait for that.
  */
-const formerAuthorityDeadline = ({ observed: o }: ObservedWithKeys, side: TlsSide): string =>
-  rfc3339(o.rotationAskedAt === undefined && hasValidCA(o, side) ? o.now + certificateDurationMs(o) : earlierTime(o));
+function formerAuthorityDeadline({ observed: o }: ObservedWithKeys, side: TlsSide): string {
+  // The time of the request is in the past also if all clocks are ahead now.
+  if (o.rotationAskedAt !== undefined) return rfc3339(Math.min(o.rotationAskedAt, earlierTime(o)));
+  return rfc3339(hasValidCA(o, side) ? o.now + certificateDurationMs(o) : earlierTime(o));
+}
 
 /** Writes a newly issued or copied certificate and its key into a leaf's Secret. */
 async function writeNextPair(kube: Kube, seen: ObservedWithKeys, step: NextPairStep): Promise<void> {

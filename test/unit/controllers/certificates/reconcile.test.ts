@@ -455,3 +455,19 @@ test.each([
     expect(endsAt - overdueAt).toBe(hours * 3_600_000);
   },
 );
+
+test('a requested rotation ends, also if all clocks were ahead at the switch to the next CA', async () => {
+  const former = async () => (await find('client-ca')).data?.['former.crt'] ?? '';
+  await untilIdle();
+  await createOperation(env, 'now', { type: 'RotateCertificates' });
+  await untilIdle();
+  env.now += 45 * day;
+  await untilIdle();
+  expect(await former()).not.toBe('');
+  env.now -= 45 * day;
+  for (const _ of [1, 2, 3, 4]) {
+    env.now += day / 24;
+    await untilIdle();
+  }
+  expect(await former()).toBe('');
+});
