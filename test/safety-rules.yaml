@@ -1253,3 +1253,5 @@ test/unit/controllers/cluster/loop/shrink.test.ts:
   - only a recorded lowering of the size shrinks volumes
   - old members keep their quota and Pod while volumes shrink
   - no member gets a smaller volume unless its quota is twice the database file
+test/simulation/year/year.test.ts:
+  - after a clock went back, the date of a base expires no writes

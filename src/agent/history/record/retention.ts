@@ -20,7 +20,7 @@ export function expiredHours(
   const horizon = confirmedTime(ranges) - keepMs;
   if (ranges.every(({ bases }) => bases.length === 0) || horizon <= 0) return [];
   const views = [ranges, filterBases(ranges, isUsable)];
-  const needed = new Set(views.flatMap((view) => neededRuns(view, horizon)).map(hourFolder));
+  const needed = new Set(views.flatMap((view) => neededRuns(view, horizon, keepMs)).map(hourFolder));
   const runs = ranges.flatMap((range) => range.runs);
   const lastNumber = new Map(runs.toSorted((a, b) => a.number - b.number).map((run) => [hourFolder(run), run.number]));
   const numberOf = (hour: HourPartition): number => lastNumber.get(hourFolder(hour)) ?? -1;
@@ -71,7 +71,7 @@ function isBeforeHorizon(hour: HourPartition, ranges: readonly ContinuousRange[]
 }
 
 /** The runs of segments that retention must keep, so that each time after the horizon stays restorable. */
-function neededRuns(ranges: readonly ContinuousRange[], horizon: number): readonly SegmentRun[] {
+function neededRuns(ranges: readonly ContinuousRange[], horizon: number, keepMs: number): readonly SegmentRun[] {
   const restorable = ranges.filter(({ bases }) => bases.length > 0);
   const kept = restorable.filter((range) => range.times.until >= horizon || range === restorable.at(-1));
   // Without its first generation, a timeline would count as a continuation of the one before.
@@ -81,14 +81,29 @@ function neededRuns(ranges: readonly ContinuousRange[], horizon: number): readon
       kept.some((each) => each.timeline.clusterID === timeline.clusterID && each.timeline.begin < timeline.begin),
   );
   return [
-    ...kept.flatMap((range) => runsFromOldestBase(range, horizon)),
+    ...kept.flatMap((range) => runsFromOldestBase(range, horizon, keepMs)),
     ...firstParts.flatMap(({ runs }) => runs.slice(-1)),
   ];
 }
 
+/**
+ * Whether a base is older than `keep`. After a clock went back from a time within `keep`, its date does not tell: the
+ * clock was ahead before, or it was behind then. So only the time counts that was recorded since.
+ */
+function isOlderThanKeep(base: BaseSnapshot, { periods }: ContinuousRange, horizon: number, keepMs: number): boolean {
+  if (base.from > horizon) return false;
+  if (periods.slice(0, base.period).every(({ runs }) => runs.every(({ end }) => end.time <= horizon))) return true;
+  const recorded = periods.slice(base.period).flatMap(({ observed }, index) => {
+    const spans = unionOfSpans(observed, maxPauseMs);
+    return index === 0 ? intersectSpans(spans, [{ from: base.from, until: Infinity }]) : spans;
+  });
+  return recorded.reduce((ms, { from, until }) => ms + until - from, 0) >= keepMs;
+}
+
 /** The runs of backup segments from the base snapshot of the oldest point in time that retention keeps. */
-function runsFromOldestBase({ bases, runs, periods }: ContinuousRange, horizon: number): readonly SegmentRun[] {
-  const base = bases.findLast(({ from }) => from <= horizon) ?? bases[0];
+function runsFromOldestBase(range: ContinuousRange, horizon: number, keepMs: number): readonly SegmentRun[] {
+  const { bases, runs, periods } = range;
+  const base = bases.findLast((each) => isOlderThanKeep(each, range, horizon, keepMs)) ?? bases[0];
   if (base === undefined) return runs;
   const began = parseTimeMs(base.manifest.startTime);
   // The times of a clock that was behind are before the snapshot, although its segments came later.
