@@ -2,6 +2,7 @@
 // assess/rollout/restart.ts. Here are the members for which a restart is worse, and the EtcdOperations of type Defragment.
 import { requestTimeOf } from '../../../../crd/helpers/operation-note.ts';
 import { isDoneSince, parseTimeMs } from '../../../../values/time.ts';
+import { isStandbyBeforeTakeover } from '../../../../crd/helpers/standby-takeover.ts';
 import { isAlarmRaised } from '../../assess/integrity/alarms.ts';
 import { healthyVoters, isVoter, voterCount, firstPreferringFollowers } from '../../assess/members.ts';
 import { defragmentsByRestart, isDefragmentationDue } from '../../assess/rollout/restart.ts';
@@ -46,16 +47,39 @@ const membersLeftToDefragment = (o: Observed, task: OpenOperationTask): readonly
  * Defragments a member for an EtcdOperation of type Defragment, in a maintenance window unless the operation ignores
  * that.
  */
-function defragmentForOperation(
-  o: Observed,
-  m: ObservedMember,
-  { operation, spec }: OpenOperationTask,
-): RuleVerdict | undefined {
+function defragmentForOperation(o: Observed, m: ObservedMember, task: OpenOperationTask): RuleVerdict | undefined {
+  const { operation, spec } = task;
   const why = `EtcdOperation ${operation} asks for a defragmentation.`;
   const closed = spec.ignoreWindow ? undefined : waitForMaintenanceWindow(o, why);
-  const compactTo = spec.compact === true ? compactableRevision(o) : undefined;
-  return closed ?? planDefragmentation(o, m, { reason: 'Defragmenting', why, compactTo });
+  const request = { reason: 'Defragmenting', why } as const;
+  const wanted = spec.compact === true ? compactableRevision(o) : undefined;
+  if (closed !== undefined || wanted === undefined) return closed ?? planDefragmentation(o, m, request);
+  const compactTo = backedUpRevision(o, wanted, requestTimeOf(task));
+  return compactTo === undefined ? waitForRecorder(o, why) : planDefragmentation(o, m, { ...request, compactTo });
 }
+
+/**
+ * How far a compaction can go without a gap in the continuous backup. Undefined until the store has the writes from
+ * before `askedAt`. A full database does not wait for a store that is down.
+ */
+function backedUpRevision(o: Observed, wanted: number, askedAt: number): number | undefined {
+  if (!isRecorded(o) || isAlarmRaised(o, 'NOSPACE')) return wanted;
+  if (o.history?.storedRevision === undefined) return undefined;
+  const stored = Number(o.history.storedRevision);
+  const hasEarlierWrites = stored >= wanted || parseTimeMs(o.history.backup.until ?? '') > askedAt;
+  return hasEarlierWrites ? Math.min(wanted, stored) : undefined;
+}
+
+const isRecorded = ({ cluster }: Observed): boolean =>
+  cluster.spec.backup?.history !== undefined && !isStandbyBeforeTakeover(cluster);
+
+const waitForRecorder = (o: Observed, why: string): RuleVerdict =>
+  wait('Defragmenting', `${why} Its compaction waits until the continuous backup has the earlier writes.`, {
+    next:
+      o.history?.verdict.status === 'True'
+        ? 'That takes about a minute.'
+        : 'The condition BackedUp says why the backup is late. If the database becomes full, the wait ends.',
+  });
 
 /**
  * Defragments a member with much unused space, unless a restart will. An only member blocks all clients meanwhile, so

@@ -31,6 +31,9 @@ import {
 import { inMemory } from '../../../../../support/builders/observed.ts';
 import { withFixedQuota } from '../../../../../support/builders/on-volumes.ts';
 import { summarizeVerdict, testRuleTable } from '../../../../../support/rule-table.ts';
+import { history } from '../../../../../support/loop/history.ts';
+import { destination } from '../../../../../support/loop/snapshots.ts';
+import { stepsOf } from '../../../../../../src/controllers/cluster/rules/shared/rule.ts';
 import { planAfterWithdrawal } from '../../../../../support/builders/withdrawal.ts';
 
 const hour = 3_600_000;
@@ -262,5 +265,50 @@ describe('the client Service during a defragmentation', () => {
 
   test('the member returns if the operation was deleted', () => {
     expect(plannedFor([withdrawn(60_000)], [])).toMatchObject(gate(true));
+  });
+});
+
+describe('with a continuous backup, a requested compaction', () => {
+  const latest = 1_000;
+  const atLatest: MemberModifier = (m) =>
+    m.answer.reachable ? { ...m, answer: { ...m.answer, revision: latest } } : m;
+  const verdict = { status: 'True', reason: 'HistoryOnTime', message: '' } as const;
+  const stored =
+    (revision: number, ageMs: number): Modifier =>
+    (o) => ({
+      ...o,
+      history: {
+        at: now,
+        verdict,
+        storedRevision: String(revision),
+        backup: { until: new Date(now - ageMs).toISOString() },
+      },
+    });
+
+  test.each<[string, readonly Modifier[], number | 'wait']>([
+    ['waits for a recorder that has not reported', [], 'wait'],
+    ['waits for a recorder that is behind', [stored(900, 120_000)], 'wait'],
+    ['ends at the last stored revision', [stored(990, 10_000)], 990],
+    ['needs no later report if nothing was written', [stored(latest, 120_000)], latest],
+    [
+      'does not wait if the database is full',
+      [
+        stored(900, 120_000),
+        three(filled(1, 0.3, { alarms: noSpaceAlarms('a1') }), atLatest),
+        withMemberWithdrawn('c'),
+      ],
+      latest,
+    ],
+  ])('%s', (_, is, expected) => {
+    const o = observed(
+      three(filled(0.5, 0.5), atLatest),
+      withSpec({ backup: { destination, history } }),
+      withOperation({ type: 'Defragment', member: 'shop-ccccc', compact: true }),
+      withMemberWithdrawn('c'),
+      ...is,
+    );
+    const decided = defragmentationRule.decide(o);
+    const compaction = decided && stepsOf(decided).find((step) => step.kind === 'Compact');
+    expect(compaction?.revision ?? decided?.kind).toBe(expected);
   });
 });
