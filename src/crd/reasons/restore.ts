@@ -18,8 +18,8 @@ export const restoreReasons = {
     'Quorum was lost. The cluster continues with the data that is left, as a new etcd cluster. Clients wait until its first member runs.',
   ),
   WaitingForSource: waiting(
-    'The snapshot to restore is not complete yet.',
-    'Nothing: the restore begins when the snapshot is complete. The status of the EtcdSnapshot has its progress.',
+    'The snapshot to restore is not complete yet, or the continuous backup has not reached the recovery target.',
+    'Nothing: the restore begins when the store has the data. The status of the EtcdSnapshot has its progress, and the condition BackedUp says why a continuous backup is late.',
   ),
   StartingEmpty: work(
     'The store has nothing of this cluster, so with `bootstrap.fromBackup.policy: IfPresent` it starts empty.',

@@ -37,6 +37,7 @@ import {
 } from '../shared/rule.ts';
 import { explainStuckPods } from '../shared/terminating.ts';
 import { restoreFailureAdvice } from './advice.ts';
+import { isTargetOnItsWay } from './awaited-target.ts';
 import { restorePodInput } from './pod-input.ts';
 import { withRestoreProgress } from './progress.ts';
 
@@ -315,13 +316,20 @@ function retryFailedRestore(
   const lacksMemory = [pod, m.failedRestore].every((each) => each?.reason === 'OutOfMemory');
   const until =
     latestPastTime(o.now, pod.endedAt ?? 0, pod.createdAt) + (lacksMemory ? outOfMemoryBackOffMs : restoreRetryDelayMs);
-  if (o.now < until) return waitUntil(until, reportRestoreFailure(o, context, m, pod));
+  const isEarly = pod.reason === 'MomentNotCovered' && isTargetOnItsWay(o, context.record);
+  if (o.now < until)
+    return waitUntil(until, isEarly ? waitForTarget(context) : reportRestoreFailure(o, context, m, pod));
   return actIfAny(
     progressReasonOf(context),
     `The restore begins again. The last one failed: ${restoreFailureMessage(pod)}.`,
     deleteRestorePod(m),
   );
 }
+
+const waitForTarget = (context: RestoreContext): Held =>
+  cannotRestore(context, 'WaitingForSource', 'the continuous backup has not reached the recovery target yet', {
+    next: 'The operator tries again every minute, and then replaces the data. To prevent that, delete the EtcdOperation.',
+  });
 
 const reportRestoreFailure = (o: Observed, context: RestoreContext, m: ObservedMember, pod: RestorePodFacts): Held =>
   cannotRestore(context, pod.reason ?? 'RestoreFailed', restoreFailureMessage(pod), {

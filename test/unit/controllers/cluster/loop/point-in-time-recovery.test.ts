@@ -2,13 +2,15 @@
 // test/contract/history/etcd-recovery-targets.contract.ts.
 import { expect, test } from '@jest/globals';
 import { taskVariable } from '../../../../../src/agent/protocol/task.ts';
+import { historyNoteKey, historyNoteName } from '../../../../../src/crd/helpers/history-note.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
-import { claimKind, podKind } from '../../../../../src/kube/objects.ts';
+import { claimKind, configMapKind, podKind } from '../../../../../src/kube/objects.ts';
 import { parseTimeMs, rfc3339 } from '../../../../../src/values/time.ts';
-import { snapshotEntries } from '../../../../support/fakes/restore.ts';
+import { agentExitStatus, snapshotEntries } from '../../../../support/fakes/restore.ts';
 import { foundSnapshot, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
+import { history } from '../../../../support/loop/history.ts';
 import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
@@ -20,7 +22,7 @@ import {
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
 import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
-import { createDestinationClaim } from '../../../../support/loop/snapshots.ts';
+import { createDestinationClaim, destination } from '../../../../support/loop/snapshots.ts';
 import { sampleOf } from '../../../../support/sampling.ts';
 import { commandsIn, lintMessages } from '../../../../support/wording.ts';
 
@@ -111,6 +113,39 @@ test('in place, no member stops for a moment that the history lacks', async () =
   env.kubelet.brokenRestore = undefined;
   expect((await finish(env, operator))?.message).toContain(`${time} up to revision 77`);
   expect(await logOf(env)).toEqual(expect.arrayContaining([...snapshotEntries]));
+});
+
+test('in place, a target that the recorder has yet to store is a wait, and one that it has passed is refused', async () => {
+  const { env, clusterID } = await running(1);
+  await editSpec(env, { backup: { destination, history } });
+  const verdict = { status: 'False', reason: 'StoreUnreachable', message: 'Down.' };
+  const noteWith = (until: string) => ({
+    data: { [historyNoteKey]: JSON.stringify({ at: Date.parse(until), backup: { from: until, until }, verdict }) },
+  });
+  const note = { ...at, name: historyNoteName(at.name) };
+  const own = { [labels.cluster]: at.name, [labels.clusterUID]: (await env.cluster()).metadata?.uid ?? '' };
+  await env.others.create(configMapKind, { metadata: { ...note, labels: own }, ...noteWith('2025-12-31T10:00:00Z') });
+  const location = { destination, cluster: at };
+  await createOperation(env, 'back', {
+    type: 'Restore',
+    clusterID,
+    restore: { source: 'Location', location, target: 'Time', time },
+  });
+  const operator = new TestOperator(env);
+  const reasons = new Set<string | undefined>();
+  const until = (reason: string) =>
+    reconcileUntil(env, operator, async () => reasons.add((await env.cluster()).status?.plan?.reason).has(reason));
+  env.kubelet.brokenRestore = agentExitStatus(
+    'fetch',
+    { ok: false, reason: 'MomentNotCovered', message: 'No.' },
+    'Failed',
+  );
+  await until('WaitingForSource');
+  expect(reasons).not.toContain('MomentNotCovered');
+  await env.others.patch(configMapKind, note, noteWith('2025-12-31T11:00:00Z'));
+  await operator.pass();
+  expect((await env.cluster()).status?.plan?.reason).toBe('WaitingForSource');
+  await until('MomentNotCovered');
 });
 
 test('an operation for a time in the future is refused for good', async () => {
