@@ -1,7 +1,7 @@
 // Whether a snapshot in a store is the one that somebody wants. Pure.
 import { deepEqual } from '../../values/deep-equal.ts';
 import { truncateAt } from '../../values/sentence.ts';
-import { isInFuture, parseTimeMs } from '../../values/time.ts';
+import { isInFuture, maxClockSkewMs, parseTimeMs } from '../../values/time.ts';
 import type { SnapshotManifest, SnapshotTask } from './task.ts';
 
 /** The compression, encryption and verification that are requested for a snapshot. */
@@ -85,6 +85,17 @@ export function rivalOfFutureDate<T extends DatedRevision>(newestFirst: readonly
   const dated = newestFirst.find((each) => !hasFutureDate(each, now));
   return dated?.clusterID === newestFirst[0]?.clusterID ? undefined : dated;
 }
+
+/**
+ * Whether an older snapshot of the same etcd cluster has a higher revision than the newest. Either the newest is old
+ * data whose wrong date has arrived, or the volumes went back in time: the manifests look the same in both cases.
+ * Snapshots that ran side by side can have any order.
+ */
+export const contradictsDates = (newest: SnapshotManifest, older: SnapshotManifest): boolean =>
+  older.cluster.id === newest.cluster.id &&
+  BigInt(older.revision) > BigInt(newest.revision) &&
+  Math.max(parseTimeMs(older.startTime), parseTimeMs(older.completionTime)) + maxClockSkewMs <
+    parseTimeMs(newest.startTime);
 
 /**
  * Whether a snapshot was taken under the alarm CORRUPT. With `ignoreAlarms`, it can have data of a member that other

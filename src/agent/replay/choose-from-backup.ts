@@ -8,7 +8,7 @@ import { maxSegmentDistanceMs } from '../history/runs.ts';
 import { startTimeInName } from '../protocol/names.ts';
 import type { ReplayOptions } from '../protocol/replay-task.ts';
 import { chooseRestore, filterByClusterID, type RestoreChoice } from './choose.ts';
-import { assertContinuesOthers } from './lineage.ts';
+import { assertContinuesOthers, assertDateIsEvidence } from './lineage.ts';
 
 /** What a backup store has that its listing leaves out: unusable snapshot manifests, and segments without an index. */
 interface UnlistedBackupObjects {
@@ -36,7 +36,7 @@ export function chooseFromBackup(
   assertContinuesOthers(chosen, clusters);
   const choice = hasBase(chosen)
     ? chooseRestore(filterByClusterID(listing, chosen.clusterID), { ...replay, acceptLoss: true })
-    : { snapshot };
+    : snapshotAlone(snapshot, listing);
   const end = restoreEndPointOf(choice);
   const cutOff = clusters
     .slice(clusters.indexOf(chosen))
@@ -48,6 +48,11 @@ export function chooseFromBackup(
   return isIncomplete || cutOff.length > 0
     ? { ...choice, warning: `The data is ${complete}. Any later writes are lost.` }
     : choice;
+}
+
+function snapshotAlone(snapshot: ListedSnapshot, listing: HistoryListing): RestoreChoice {
+  assertDateIsEvidence(snapshot, listing);
+  return { snapshot };
 }
 
 /**

@@ -24,7 +24,7 @@ import {
 } from '../history/restore-plan.ts';
 import { olderWithHigherRevision } from '../protocol/snapshot-match.ts';
 import type { ReplayOptions, ReplayTarget } from '../protocol/replay-task.ts';
-import { assertContinuesOthers } from './lineage.ts';
+import { assertContinuesOthers, assertDateIsEvidence } from './lineage.ts';
 
 /**
  * The snapshot chosen for a restore, the plan for what to replay on it, and a warning if that brings less than was
@@ -83,7 +83,8 @@ function chooseForRestore(
     ({ part }, at) => at <= chosenAt || part.clusterID !== restorePlan.range.part.clusterID,
   );
   const current = trustedSnapshots(listing).filter(({ manifest }) => !isOfEarlierTimeline(manifest, relevant));
-  return chooseNewest(restorePlan, ranges, ranges.at(-1) === ofCluster.at(-1) ? current : [], replay);
+  const snapshots = ranges.at(-1) === ofCluster.at(-1) ? current : [];
+  return chooseNewest(restorePlan, ranges, { snapshots, listing }, replay);
 }
 
 /** Narrows a listing of the continuous backup to the segments and snapshots of one etcd cluster ID. */
@@ -148,6 +149,7 @@ function newestSnapshotAlone(
   const hasAllWrites = hasHistory && chosen === clusters.at(-1) && hasNewestData(snapshot, chosen);
   if (acceptLoss !== true && !hasAllWrites) return undefined;
   assertContinuesOthers(chosen, clusters);
+  assertDateIsEvidence(snapshot, listing);
   return { snapshot, warning: 'Only the snapshot was restored: no writes in the store continue it.' };
 }
 
@@ -173,7 +175,7 @@ function fallBackToSnapshot(why: AgentError, replay: ReplayOptions, named: Liste
 function chooseNewest(
   restorePlan: RestorePlan,
   ranges: readonly ContinuousRange[],
-  snapshots: readonly ListedSnapshot[],
+  { snapshots, listing }: { readonly snapshots: readonly ListedSnapshot[]; readonly listing: HistoryListing },
   replay: ReplayOptions,
 ): RestoreChoice {
   const { part, last, timeline } = restorePlan.range;
@@ -182,7 +184,10 @@ function chooseNewest(
   const revision = later?.manifest.revision ?? last;
   assertNewestUnambiguous({ clusterID, revision: String(revision) }, ranges);
   const end = formatPoint(endPointOf(restorePlan.range));
-  if (later !== undefined) return snapshotOnlyChoice(later, ranges, end);
+  if (later !== undefined) {
+    assertDateIsEvidence(later, listing);
+    return snapshotOnlyChoice(later, ranges, end);
+  }
   if (ranges.at(-1)?.timeline === timeline && timeline.last === last)
     return { snapshot: restorePlan.base, restorePlan };
   const gap = `The history is interrupted after ${end}, and later writes have no snapshot`;

@@ -2,9 +2,19 @@
 // Danger avoided: a restore prefers a cluster that started empty, or one of two that ran at the same time, and nobody
 // notices.
 import { defaultRevisionJump } from '../../crd/helpers/recovery.ts';
+import { isInFuture, rfc3339 } from '../../values/time.ts';
 import { AgentError } from '../failure.ts';
+import {
+  continuousRangesOf,
+  isOfEarlierTimeline,
+  snapshotCompletedAt,
+  trustedSnapshots,
+} from '../history/continuous-ranges.ts';
+import type { HistoryListing, ListedSnapshot } from '../history/continuous-ranges.ts';
 import type { ClusterBackups } from '../history/inventory.ts';
 import { maxHandoverMs } from '../history/restore-plan.ts';
+import { contradictsDates } from '../protocol/snapshot-match.ts';
+import { contradictedDateError } from '../restore/newest-snapshot.ts';
 
 /**
  * Throws SnapshotUnclear unless the etcd cluster chosen for a restore clearly continues all others with backups in the
@@ -16,6 +26,30 @@ export function assertContinuesOthers(chosen: ClusterBackups, all: readonly Clus
     const doubt = ambiguityMessage(chosen, other) ?? parentAmbiguityMessage(chosen, other, others);
     if (doubt !== undefined) throw new AgentError('SnapshotUnclear', `The etcd cluster ${chosen.clusterID} ${doubt}.`);
   }
+}
+
+/**
+ * Throws SnapshotUnclear if only a doubtful date makes this snapshot the newest data: an older snapshot of its
+ * timeline has a higher revision, or the date is in the future, and the newest past one is of another etcd cluster.
+ */
+export function assertDateIsEvidence(snapshot: ListedSnapshot, listing: HistoryListing): void {
+  const { manifest } = snapshot;
+  const ranges = continuousRangesOf(listing);
+  const others = trustedSnapshots(listing).filter((each) => !isOfEarlierTimeline(each.manifest, ranges));
+  const older = others.find((each) => contradictsDates(manifest, each.manifest));
+  if (older !== undefined) throw contradictedDateError(snapshot, older);
+  const date = snapshotCompletedAt(manifest);
+  if (!isInFuture(date, listing.now)) return;
+  const dated = [
+    ...ranges.map(({ timeline }) => ({ id: timeline.clusterID, time: timeline.until })),
+    ...others.map((each) => ({ id: each.manifest.cluster.id, time: snapshotCompletedAt(each.manifest) })),
+  ].filter(({ time }) => time > 0 && !isInFuture(time, listing.now));
+  const rival = dated.sort((a, b) => a.time - b.time).at(-1)?.id ?? manifest.cluster.id;
+  if (rival !== manifest.cluster.id)
+    throw new AgentError(
+      'SnapshotUnclear',
+      `The newest snapshot has the future date ${rfc3339(date)}, and the etcd cluster ${rival} possibly has newer data.`,
+    );
 }
 
 /**

@@ -8,6 +8,7 @@ import { readManifest, tryReadManifest, type FoundSnapshot } from '../formats/ma
 import { possibleDataNames, dataObjectName, manifestsNewestFirst } from '../protocol/names.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 import {
+  contradictsDates,
   datedRevisionOf,
   demoteFutureDates,
   hasFutureDate,
@@ -124,7 +125,7 @@ async function assertNewestUnambiguous(
     } else if (olderWithHigherRevision([newest, each].map(factsOf)) !== undefined) {
       const other = `${each.manifestName} of another etcd cluster has revision ${each.manifest.revision}`;
       throw new AgentError('SnapshotUnclear', `${beginning} ${other}.`);
-    }
+    } else if (contradictsDates(newest.manifest, each.manifest)) throw contradictedDateError(newest, each);
   }
   if (unread !== undefined && looksEmpty(newest.manifest, unread)) {
     throw new AgentError(
@@ -133,6 +134,13 @@ async function assertNewestUnambiguous(
     );
   }
 }
+
+/** The refusal to choose between the snapshot with the latest date, and one of its cluster with a higher revision. */
+export const contradictedDateError = (newest: FoundSnapshot, older: FoundSnapshot): AgentError =>
+  new AgentError(
+    'SnapshotUnclear',
+    `The newest snapshot has revision ${newest.manifest.revision}, but the older ${older.manifestName} has revision ${older.manifest.revision}.`,
+  );
 
 /** Whether a manifest could not be read because the store was unreachable. */
 const isOutage = (read: FoundSnapshot | UnreadableSnapshot): boolean =>

@@ -87,3 +87,30 @@ describe('after volumes went back in time', () => {
     },
   );
 });
+
+describe('a snapshot is not the newest data by its date alone', () => {
+  async function endedHistory(): Promise<HistoryBuilder> {
+    const history = new HistoryBuilder();
+    const part = await history.beginTimeline(0, 10);
+    history.snapshot(5, 15);
+    await part.appendUpTo(30, 20);
+    return history;
+  }
+
+  test('if an older one of its cluster has a higher revision', async () => {
+    const history = await endedHistory();
+    history.snapshot(600, 90);
+    expect(await newestOf(history)).toBe(90);
+    history.snapshot(6_000, 30);
+    expect(await newestOf(history)).toBe('SnapshotUnclear');
+  });
+
+  test('if it is in the future, and another cluster has the last backup before now', async () => {
+    const history = await endedHistory();
+    const cluster = { namespace: 'prod', name: 'etcd', id: 'beef' };
+    history.snapshot(100 * 365 * 86_400, 90, { cluster });
+    expect(await newestOf(history)).toBe('SnapshotUnclear');
+    history.snapshot(600, 80, { cluster });
+    expect(await newestOf(history)).toBe(90);
+  });
+});

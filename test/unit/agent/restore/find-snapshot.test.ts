@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { findSnapshot } from '../../../../src/agent/restore/find-snapshot.ts';
+import { findNewestSnapshot } from '../../../../src/agent/restore/newest-snapshot.ts';
 import type { FetchTask, SnapshotManifest } from '../../../../src/agent/protocol/task.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 import { manifest as example } from '../../../support/loop/snapshots.ts';
@@ -83,6 +84,17 @@ describe('with a snapshot that is dated in the future', () => {
     add(misdated, { startTime, revision: '5000', cluster: { ...example.cluster, id: 'beef' } });
     expect(await newest()).toMatchObject({ reason: 'SnapshotUnclear', message: expect.stringContaining(startTime) });
   });
+});
+
+test.each([
+  ['a day', '2026-12-19T03:00:00Z', { reason: 'SnapshotUnclear', message: expect.stringContaining(last) }],
+  ['some seconds', '2026-12-18T03:00:20Z', expect.stringContaining('ffffffff')],
+])('with a lower revision than the snapshot of %s before', async (_, startTime, expected) => {
+  const now = Date.parse('2027-01-01T00:00:00Z');
+  add(last, { startTime: '2026-12-18T03:00:00Z', completionTime: '2026-12-18T03:00:30Z' });
+  add(`${folder}nightly_ffffffff_${startTime.replaceAll(/[-:]/g, '')}`, { startTime, revision: '4000' });
+  const found = await findNewestSnapshot(folder, store, now).then(({ manifestName }) => manifestName, failureAnswer);
+  expect({ found }).toMatchObject({ found: expected });
 });
 
 describe('with a manifest that cannot be read', () => {
