@@ -22,7 +22,7 @@ export interface Store {
   list(prefix: string): Promise<readonly StoredObject[]>;
   /** Succeeds also if the object does not exist. */
   delete(name: string): Promise<void>;
-  /** Removes what interrupted writes have left under this prefix. */
+  /** Removes what interrupted writes have left under this prefix, and the folder with this name if it is empty. */
   clean(prefix: string): Promise<void>;
 }
 

@@ -3,7 +3,7 @@
 // files.
 import { randomUUID } from 'node:crypto';
 import { createReadStream, statSync, type Stats } from 'node:fs';
-import { access, link, open, readdir, rename, stat, unlink } from 'node:fs/promises';
+import { access, link, open, readdir, rename, rmdir, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { StoreCode } from '../errors.ts';
 import { truncate } from '../values/sentence.ts';
@@ -66,8 +66,20 @@ export function createVolumeClient(root: string, claim: string): StoreClient {
         name.endsWith(unfinishedSuffix),
       );
       for (const name of names) await ask(() => unlink(pathOf(name)).catch(ifMissing(undefined)));
+      if (prefix.endsWith('/')) await ask(() => removeEmptyFolders(root, prefix.slice(0, -1)));
     },
   };
+}
+
+/** Removes a folder and its parents below the root, as far as they are empty. Each takes an inode. */
+async function removeEmptyFolders(root: string, folder: string): Promise<void> {
+  if (folder === '.') return;
+  // The usual error says that the folder has content. One that stays for another reason does no harm.
+  const isRemoved = await rmdir(join(root, folder)).then(
+    () => true,
+    () => false,
+  );
+  if (isRemoved) await removeEmptyFolders(root, dirname(folder));
 }
 
 /** The buffer size in bytes for reading files from the volume. */
