@@ -9,7 +9,7 @@ import { exponentialDelayMs } from '../../values/backoff.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
 import { podStartTimeoutMs } from '../../values/platform-times.ts';
-import { timeSince, earlierTime, latestPastTime, parseTimeMs } from '../../values/time.ts';
+import { timeSince, earlierTime, isInFuture, latestPastTime, parseTimeMs } from '../../values/time.ts';
 import {
   isMisdated,
   baseIntervalMs,
@@ -115,8 +115,19 @@ function needsOf(o: ObservedHistory): readonly BaseNeed[] {
   const times = [...found, ...(isRecorderStarting(o) ? [] : [o.now - baseIntervalMs])];
   return [
     ...times.filter((since) => since > newest).map((since) => ({ since })),
-    ...recorderNeedsBaseSince(o).map((time) => ({ since: wholeSeconds(time), isOfRecorder: true as const })),
+    ...recorderNeedsBaseSince(o).map((time) => ({
+      since: wholeSeconds(pastTimeOfNeed(o, time)),
+      isOfRecorder: true as const,
+    })),
   ];
+}
+
+/**
+ * The time of the recorder's need. One in the future postpones nothing: it counts from the start of the recorder.
+ */
+function pastTimeOfNeed(o: ObservedHistory, time: string): number {
+  if (!isInFuture(parseTimeMs(time), o.now)) return parseTimeMs(time);
+  return latestPastTime(o.now, 0, parseTimeMs(currentRecorderOf(o)?.metadata?.creationTimestamp ?? '') || 0);
 }
 
 /** Whether the recorder still gets time to say how old its newest base is. */
@@ -140,7 +151,7 @@ function recorderNeedsBaseSince(o: ObservedHistory): readonly string[] {
 }
 
 /** The time rounded down to seconds, as in the status of an EtcdSnapshot. */
-const wholeSeconds = (time: string): number => Math.floor(parseTimeMs(time) / 1000) * 1000;
+const wholeSeconds = (time: number): number => Math.floor(time / 1000) * 1000;
 
 /**
  * Whether an existing snapshot meets this need for a new base snapshot.

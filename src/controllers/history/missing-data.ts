@@ -4,7 +4,7 @@
 import { snapshotID } from '../../agent/protocol/names.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';
-import { clockSkewToleranceMs, parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { clockSkewToleranceMs, latestPastTime, parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { isInHistoryFolder } from '../shared/bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import type { ObservedHistory } from './observed.ts';
@@ -24,7 +24,8 @@ export function markDataSteps(o: ObservedHistory): readonly MarkDataStep[] {
   const listedAt = parseTimeMs(stateForCurrentSpec(o)?.storedSnapshots?.time ?? '');
   // A snapshot can have been completed after the list.
   const isSure = (snapshot: EtcdSnapshot): boolean =>
-    isDataMissing(snapshot) || parseTimeMs(snapshot.status?.completionTime ?? '') + clockSkewToleranceMs < listedAt;
+    isDataMissing(snapshot) ||
+    latestPastTime(o.now, parseTimeMs(snapshot.status?.completionTime ?? '')) + clockSkewToleranceMs < listedAt;
   return wronglyMarked(o)
     .filter(isSure)
     .map((snapshot) => ({ kind: 'MarkData', snapshot, missingSince: isDataMissing(snapshot) ? null : rfc3339(o.now) }));
