@@ -30,7 +30,7 @@ import type { StartupWait } from './restore/wait-for-etcd.ts';
 import { removeSnapshot } from './snapshot/remove-snapshot.ts';
 import { replayHistory } from './replay/replay.ts';
 import { feederFolders } from './protocol/feed-task.ts';
-import type { InventoryLine } from './protocol/inventory-task.ts';
+import type { InventoryLine, ListingProgressLine } from './protocol/inventory-task.ts';
 import { isCopiedPod } from './protocol/pod-origin.ts';
 import { fetchBaseFromFeeder } from './standby/fetch-base.ts';
 import type { TimingsLine } from './standby/phase-timer.ts';
@@ -89,10 +89,7 @@ async function runStoreTask(
   const store = await openStore(task.destination, storeFolders);
   if (task.kind === 'Delete') return removeSnapshot(task, store);
   if (task.kind === 'Find') return rediscoverSnapshot(task, store);
-  if (task.kind === 'Inventory')
-    return logResult({
-      inventory: inventoryOf(await new HistoryCatalog(store, task.destination, task.cluster).listAll()),
-    });
+  if (task.kind === 'Inventory') return runInventory(new HistoryCatalog(store, task.destination, task.cluster));
   if (task.kind === 'Compare') return compareRestored(task, { ...waiting, store });
   const tools = { ...waiting, store, progress: logLine };
   const identities = join(root, identitiesFolder);
@@ -106,6 +103,13 @@ async function runStoreTask(
     openSnapshot: snapshotOpener(readMemberIdentity),
     now: Date.now,
   });
+}
+
+async function runInventory(catalog: HistoryCatalog): Promise<AgentAnswer> {
+  catalog.onProgress = (listedHours) => {
+    if (listedHours.done % 24 === 0) logLine({ listedHours });
+  };
+  return logResult({ inventory: inventoryOf(await catalog.listAll()) });
 }
 
 /** Logs a result that is too large for the answer. Awaits the write, because the process exits next. */
@@ -140,8 +144,9 @@ async function runRecorder(task: RecordTask, stopping: AbortSignal): Promise<Age
 const readMemberIdentity = () => readClientIdentity(join(root, memberCertificateFolder));
 
 /** Writes a progress or state report to stdout as one line of JSON, for the operator to read. */
-const logLine = (line: ProgressLine | HistoryStateLine | FeederStateLine | TimingsLine | CheckProgressLine): unknown =>
-  process.stdout.write(`${JSON.stringify(line)}\n`);
+const logLine = (
+  line: ProgressLine | HistoryStateLine | FeederStateLine | TimingsLine | CheckProgressLine | ListingProgressLine,
+): unknown => process.stdout.write(`${JSON.stringify(line)}\n`);
 
 /** Writes the task's result to the Pod's termination message, and exits. */
 function exitWithAnswer(answer: AgentAnswer, task?: AgentTask): never {

@@ -69,14 +69,14 @@ export async function tryReadManifest(
  */
 const maxManifestBytes = 256 * 1024;
 
-/** Reads an object into memory, and stops once it exceeds `maxManifestBytes`. */
-export async function readBounded(object: AsyncIterable<Uint8Array>): Promise<Buffer> {
+/** Reads an object into memory, and stops once it exceeds `maxBytes`. */
+export async function readBounded(object: AsyncIterable<Uint8Array>, maxBytes = maxManifestBytes): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   let size = 0;
   for await (const piece of object) {
     pieces.push(piece);
     size += piece.length;
-    if (size > maxManifestBytes) break;
+    if (size > maxBytes) break;
   }
   return Buffer.concat(pieces);
 }

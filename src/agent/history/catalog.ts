@@ -1,7 +1,9 @@
-// Lists the history of one cluster in its store, an hour at a time, so that a long history needs little memory.
+// Lists the history of one cluster in its store, a few hours at a time, so that a long history needs little memory.
+// Old hours come from summaries.
 import type { Destination } from '../../crd/schema/destination.ts';
 import { StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { AgentError } from '../failure.ts';
 import { tryReadManifest } from '../formats/manifest.ts';
 import { possibleDataNames, dataObjectName, clusterPrefix, manifestsNewestFirst } from '../protocol/names.ts';
@@ -10,8 +12,20 @@ import type { SnapshotManifest } from '../protocol/task.ts';
 import { datedRevisionOf, demoteFutureDates, hasCorruptAlarm } from '../protocol/snapshot-match.ts';
 import { historyFolderOf, hourFolder, indexFolder, parseHistoryIndex, parseSegmentName, nextHour } from './names.ts';
 import type { HourPartition, HistoryIndex, Invalidation } from './names.ts';
-import { condenseIntoRuns, type ListedSegment, type SegmentRun } from './runs.ts';
+import { condenseRuns, isPlainRun, runOf, type ListedSegment, type SegmentRun } from './runs.ts';
+import { closedHours, isSummaryOutdated } from './summary.ts';
+import { SummaryStore } from './summary-store.ts';
 import type { HistoryListing, ListedSnapshot } from './continuous-ranges.ts';
+
+/** The runs of hours that need no list, by folder. */
+type ClosedHours = ReadonlyMap<string, readonly SegmentRun[]>;
+
+/** Where runs end, beside the branches that a list finds itself. */
+interface RunEnds {
+  readonly revisions: readonly bigint[];
+  /** A run must end with the segment that has this hash, because the caller has the next one. */
+  readonly endsRun?: (hash: string) => boolean;
+}
 
 /** Lists the index, segments and snapshots of one cluster's continuous backup in its store. */
 export class HistoryCatalog {
@@ -25,6 +39,12 @@ export class HistoryCatalog {
   /** Why the last list could not read the manifest of the newest snapshot. */
   newestManifestError: Error | undefined;
   readonly snapshotFolder: string;
+  readonly summaries: SummaryStore;
+  /** Called while hours are listed. */
+  onProgress: ((hours: { readonly done: number; readonly total: number }) => void) | undefined;
+  /** The hours that the last list took from summaries. */
+  #unconfirmed = new Map<string, readonly SegmentRun[]>();
+  #trustsSummaries = true;
   /** A cache by name: a manifest never changes. Undefined: it is damaged. */
   #manifests = new Map<string, SnapshotManifest | undefined>();
 
@@ -38,16 +58,25 @@ export class HistoryCatalog {
     this.store = store;
     this.folder = historyFolderOf(destination, cluster);
     this.snapshotFolder = clusterPrefix(destination, cluster);
+    this.summaries = new SummaryStore(store, this.folder);
   }
 
-  /** Lists everything, of all cluster IDs. `continuousRangesOf` says what can be restored with it. */
+  /**
+   * Lists everything, of all cluster IDs. `continuousRangesOf` says what can be restored with it. A summary can still
+   * have segments that somebody has deleted: see `confirmSummaries`.
+   */
   async listAll(): Promise<HistoryListing> {
-    const { hours, voids, hasNewerFormat } = await this.listIndex();
+    const index = await this.listIndex();
+    const { voids, hasNewerFormat } = index;
     if (hasNewerFormat) {
       throw new AgentError('SnapshotTooNew', newerFormatMessage(this.folder));
     }
     const snapshots = await this.listSnapshots();
-    const runs = await this.listRuns(await this.withUnmarkedHours(hours), boundaryRevisions(snapshots, voids));
+    const hours = await this.withUnmarkedHours(index.hours);
+    const runs = await this.listRunsWithSummaries(
+      { ...index, hours },
+      { revisions: boundaryRevisions(snapshots, voids) },
+    );
     return { runs, voids, snapshots, now: this.now() };
   }
 
@@ -63,25 +92,85 @@ export class HistoryCatalog {
     return parseHistoryIndex(objects.map(({ name }) => name.slice(this.folder.length)));
   }
 
-  /**
-   * The runs of all branches in these hours. `endsRun`: a run must end with the segment that has this hash, because the
-   * caller has the next one.
-   */
+  /** Whether the last list has taken hours from a summary. */
+  get hasUsedSummaries(): boolean {
+    return this.#unconfirmed.size > 0;
+  }
+
+  /** Like `listRuns` for the hours of the index, but lists only those that no summary has closed. */
+  async listRunsWithSummaries(index: HistoryIndex, ends: RunEnds): Promise<readonly SegmentRun[]> {
+    this.#unconfirmed = new Map();
+    const all: (readonly SegmentRun[])[] = [];
+    for (const [clusterID, hours] of Map.groupBy(index.hours, ({ part }) => part.clusterID)) {
+      const summary = this.#trustsSummaries ? await this.summaries.read(index, clusterID) : [];
+      const closed = closedHours(summary, index.reopened);
+      const runs = await this.listRuns(hours, ends, closed);
+      const isOutdated = closed.size > 0 && isSummaryOutdated(summary, runs);
+      all.push(isOutdated ? await this.listRuns(hours, ends) : runs);
+      if (!isOutdated) for (const [folder, ofHour] of closed) this.#unconfirmed.set(folder, ofHour);
+    }
+    return all.flat();
+  }
+
+  /** From now on, each hour is listed. */
+  ignoreSummaries(): void {
+    this.#trustsSummaries = false;
+  }
+
+  /** Lists those of these hours that the last list took from a summary. Resolves to whether they agree with it. */
+  async confirmSummaries(hours: readonly HourPartition[]): Promise<boolean> {
+    const wanted = new Map(hours.map((hour) => [hourFolder(hour), hour]));
+    const unconfirmed = [...wanted.values()].filter((hour) => this.#unconfirmed.has(hourFolder(hour)));
+    const merged = (runs: readonly SegmentRun[] = []) =>
+      condenseRuns(runs, { revisions: [], isContinued: () => false });
+    for await (const [hour, runs] of this.#listAhead(unconfirmed, new Map())) {
+      if (!deepEqual(merged(runs), merged(this.#unconfirmed.get(hourFolder(hour))))) return false;
+    }
+    return true;
+  }
+
+  /** The runs of all branches in these hours. */
   async listRuns(
     hours: readonly HourPartition[],
-    revisions: readonly bigint[],
-    endsRun: (hash: string) => boolean = () => false,
+    { revisions, endsRun = () => false }: RunEnds,
+    closed: ClosedHours = new Map(),
   ): Promise<readonly SegmentRun[]> {
-    const runs: SegmentRun[] = [];
-    const continued = new Set<string>();
-    const isContinued = (hash: string): boolean => continued.has(hash) || endsRun(hash);
+    const newestFirst: (readonly SegmentRun[])[] = [];
+    /** The first segments of runs whose parent has not been seen, by its hash. */
+    const orphans = new Map<string, SegmentRun>();
+    const isContinued = (hash: string): boolean => orphans.has(hash) || endsRun(hash);
+    const needsSplit = (run: SegmentRun): boolean =>
+      run.number < run.end.number &&
+      (!isPlainRun(run, revisions) || [...orphans.values()].some((each) => canBranchOff(each, run)));
     // The newest first: a branch can begin in the middle of an earlier hour.
-    for (const hour of hours.toReversed()) {
-      const ofHour = condenseIntoRuns(hour, await this.listSegments(hour), { revisions, isContinued });
-      for (const { before } of ofHour) continued.add(before);
-      runs.unshift(...ofHour);
+    for await (const [hour, found] of this.#listAhead(hours.toReversed(), closed)) {
+      const runs = condenseRuns(found.some(needsSplit) ? await this.#listHour(hour) : found, {
+        revisions,
+        isContinued,
+      });
+      for (const run of runs) orphans.set(run.before, run);
+      for (const { end } of runs) orphans.delete(end.hash);
+      newestFirst.push(runs);
+      this.onProgress?.({ done: newestFirst.length, total: hours.length });
     }
-    return runs;
+    return newestFirst.reverse().flat();
+  }
+
+  /** Yields the runs of each hour, in this order. */
+  async *#listAhead(hours: readonly HourPartition[], closed: ClosedHours) {
+    const unlisted = hours.filter((hour) => !closed.has(hourFolder(hour)));
+    const listed: (readonly SegmentRun[])[] = [];
+    for (const hour of hours) {
+      const known = closed.get(hourFolder(hour));
+      if (known === undefined && listed.length === 0)
+        listed.push(...(await Promise.all(unlisted.splice(0, listConcurrency).map((each) => this.#listHour(each)))));
+      yield [hour, known ?? listed.shift() ?? []] as const;
+    }
+  }
+
+  /** One run for each segment. */
+  async #listHour(hour: HourPartition): Promise<readonly SegmentRun[]> {
+    return (await this.listSegments(hour)).map((segment) => runOf(hour, segment));
   }
 
   async listSegments(hour: HourPartition): Promise<readonly ListedSegment[]> {
@@ -138,6 +227,13 @@ export class HistoryCatalog {
     return undefined;
   }
 }
+
+/** Whether the parent of `branch` can be a segment of `run` other than its last. */
+const canBranchOff = (branch: SegmentRun, run: SegmentRun): boolean =>
+  branch.part.begin === run.part.begin && run.number < branch.number && branch.number <= run.end.number;
+
+/** How many hours are listed at once. Each has up to some thousand names in memory. */
+const listConcurrency = 4;
 
 /** How many snapshot manifests are read from the store at once. */
 const readConcurrency = 8;

@@ -1,7 +1,7 @@
 // The names of a history in its store. They are under PREFIX/NAMESPACE/CLUSTER_history/, so a list of the snapshots
 // never has them:
 //   ID/PART/HOUR/SEGMENT   the entries of a few seconds. The names alone show whether a chain is complete, and which one has a moment.
-//   index/FORMAT_ID_…      one object for each HOUR, member with other data, and change of keys. Stores cannot list folders without their content.
+//   index/FORMAT_ID_…      one object for each HOUR, member with other data, change of keys, and summary. Stores cannot list folders without their content.
 // Pure. docs/decisions has the format with its reasons.
 import type { Destination } from '../../crd/schema/destination.ts';
 import { rfc3339 } from '../../values/time.ts';
@@ -162,6 +162,23 @@ const backlogMarker = (hour: HourPartition): string => `${hourMarker(hour)}_back
 export const hourMarkers = (hour: HourPartition): readonly string[] =>
   hour.part.cause === 'Backlog' ? [backlogMarker(hour), hourMarker(hour)] : [hourMarker(hour)];
 
+/** The name of the index object that says that an hour can get segments at any time, so no summary of it counts. */
+export const reopenedMarker = (hour: HourPartition): string => `${hourMarker(hour)}_reopened`;
+
+/** The name of the index object that says that a recorder has ended after the segment with this hash. */
+export const stopMarker = (hour: HourPartition, hash: string): string => `${hourMarker(hour)}_stop_${hash}`;
+
+/** A summary in the store. The one with the highest number counts. */
+export interface StoredSummary {
+  readonly clusterID: string;
+  readonly number: number;
+  /** Of its content. */
+  readonly hash: string;
+}
+
+export const summaryName = ({ clusterID, number, hash }: StoredSummary): string =>
+  `${indexFolder}${[historyFormat, clusterID, 'summary', number, hash].join('_')}`;
+
 /** The name of the index object that marks the data of a divergent member as invalid. */
 export const invalidationMarker = ({ clusterID, time, id, equalRevision, name }: Invalidation): string =>
   `${indexFolder}${[historyFormat, clusterID, 'void', time, id, equalRevision, name].join('_')}`;
@@ -180,6 +197,10 @@ export interface HistoryIndex {
   readonly voids: readonly Invalidation[];
   /** The oldest first. */
   readonly keyChanges: readonly KeyChange[];
+  /** The folders of the hours that have a `reopenedMarker`. */
+  readonly reopened: ReadonlySet<string>;
+  /** The oldest first. */
+  readonly summaries: readonly StoredSummary[];
   /** A newer operator has written something that this one cannot read. */
   readonly hasNewerFormat: boolean;
 }
@@ -204,6 +225,10 @@ export function parseHistoryIndex(names: readonly string[]): HistoryIndex {
     hours: hours.sort((a, b) => a.part.begin - b.part.begin || (hourFolder(a) < hourFolder(b) ? -1 : 1)),
     voids: all(/^index\/1_([\da-f]+)_void_(\d+)_([\da-f]+)_(\d+)_(.*)$/, parseInvalidationMarker),
     keyChanges: all(/^index\/1_([\da-f]+)_keys_(\d+)_([\da-f-]*)$/, parseKeysMarker).sort((a, b) => a.time - b.time),
+    reopened: new Set(hours.filter((hour) => present.has(reopenedMarker(hour))).map(hourFolder)),
+    summaries: all(/^index\/1_([\da-f]+)_summary_(\d+)_([\da-f]+)$/, parseSummaryName).sort(
+      (a, b) => a.number - b.number,
+    ),
     hasNewerFormat: all(/^index\/(\d+)_/, ([found]) => Number(found)).some((found) => found > historyFormat),
   };
 }
@@ -230,6 +255,12 @@ const parseInvalidationMarker = ([
   id,
   equalRevision,
   name,
+});
+
+const parseSummaryName = ([clusterID = '', number, hash = '']: readonly string[]): StoredSummary => ({
+  clusterID,
+  number: Number(number),
+  hash,
 });
 
 /** Parses the name fields of an index object into a change of encryption keys. */

@@ -9,7 +9,7 @@ import { collectBytes, unpackSegment } from './segment.ts';
 import type { HistoryCatalog } from './catalog.ts';
 import { spanContains } from './spans.ts';
 import type { ContinuousRange } from './continuous-ranges.ts';
-import type { RecoveryTarget } from './restore-plan.ts';
+import type { RecoveryTarget, RestorePlan } from './restore-plan.ts';
 
 /** Which part of a continuous backup to read: from a revision up to a recovery target. */
 export interface HistoryRead {
@@ -43,6 +43,17 @@ export async function* readHistoryEntries(
       if (end >= 0 || isPastTarget({ time: packed.segment.time, revision: 0n }, limit)) return;
     }
   }
+}
+
+/** The hours whose segments a restore with this plan can read. */
+export function hoursToRead({ base, range, target }: RestorePlan): readonly HourPartition[] {
+  const periods = range.periods.slice(0, lastPeriodIndex(range, target) + 1);
+  return periods.flatMap(({ runs }, period) => {
+    const needed = runs.filter(({ end }) => end.last >= base.revision);
+    const isPast = ({ end }: SegmentRun): boolean => isPastTarget({ time: end.time, revision: end.last }, target);
+    const last = period === periods.length - 1 || target.target !== 'Time' ? needed.findIndex(isPast) : -1;
+    return last < 0 ? needed : needed.slice(0, last + 1);
+  });
 }
 
 /**

@@ -1,5 +1,5 @@
 // Condenses the segments of one hour into runs, because three days have 130,000 segments. Pure.
-import type { HourPartition, Segment, TimeSpan } from './names.ts';
+import { segmentName, type HourPartition, type Segment, type TimeSpan } from './names.ts';
 
 /** A backup segment as a listing of the store shows it: its metadata and size. */
 export interface ListedSegment extends Segment {
@@ -49,37 +49,38 @@ export interface RunBoundaries {
   readonly isContinued: (hash: string) => boolean;
 }
 
+/** Whether a run can be a part of a longer one. */
+export const isPlainRun = ({ late, after, end }: SegmentRun, revisions: readonly bigint[]): boolean =>
+  late === undefined &&
+  (after === end.last || !revisions.some((revision) => after <= revision && revision <= end.last));
+
 /**
- * Merges consecutive segments into runs. Keeps every branch: two recorders can continue the same segment. A run ends
+ * Merges the consecutive runs of one hour. Keeps every branch: two recorders can continue the same segment. A run ends
  * where the chain branches.
  */
-export function condenseIntoRuns(
-  hour: HourPartition,
-  segments: readonly ListedSegment[],
-  boundaries: RunBoundaries,
-): readonly SegmentRun[] {
-  const { revisions, isContinued } = boundaries;
-  const isPlain = ({ late, after, end }: SegmentRun): boolean =>
-    late === undefined &&
-    (after === end.last || !revisions.some((revision) => after <= revision && revision <= end.last));
-  const children = Map.groupBy(segments, ({ before }) => before);
-  const isBranchPoint = (hash: string): boolean => children.get(hash)?.length !== 1 || isContinued(hash);
+export function condenseRuns(runs: readonly SegmentRun[], boundaries: RunBoundaries): readonly SegmentRun[] {
+  const lowest = runs.reduce((low, { after }) => (after < low ? after : low), runs[0]?.after ?? 0n);
+  const highest = runs.reduce((high, { end }) => (end.last > high ? end.last : high), 0n);
+  const revisions = boundaries.revisions.filter((revision) => lowest <= revision && revision <= highest);
+  const children = Map.groupBy(runs, ({ before }) => before);
+  const isBranchPoint = (hash: string): boolean => children.get(hash)?.length !== 1 || boundaries.isContinued(hash);
   const byEnd = new Map<string, SegmentRun>();
-  for (const segment of segments.toSorted((a, b) => a.number - b.number)) {
-    const run = runOf(hour, segment);
+  for (const run of runs.toSorted((a, b) => a.number - b.number)) {
     const parent = byEnd.get(run.before);
     if (
       parent !== undefined &&
       continuesRun(parent, run) &&
-      isPlain(parent) &&
-      isPlain(run) &&
+      isPlainRun(parent, revisions) &&
+      isPlainRun(run, revisions) &&
       !isBranchPoint(run.before)
     ) {
       byEnd.delete(run.before);
-      byEnd.set(segment.hash, { ...parent, end: run.end, bytes: parent.bytes + run.bytes });
-    } else byEnd.set(segment.hash, run);
+      byEnd.set(run.end.hash, { ...parent, end: run.end, bytes: parent.bytes + run.bytes });
+    } else byEnd.set(run.end.hash, run);
   }
-  return [...byEnd.values()];
+  return [...byEnd.values()].sort(
+    (a, b) => a.end.number - b.end.number || (segmentName(a.end) < segmentName(b.end) ? -1 : 1),
+  );
 }
 
 /** Whether the next segment can join a run: it is from the same member, and follows closely in time. */

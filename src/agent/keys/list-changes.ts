@@ -23,6 +23,18 @@ const maxListedKeyChanges = 25;
 /** Runs the task ListChanges: finds the newest puts and deletes of one key in the continuous backup. */
 export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): Promise<AgentAnswer> {
   const catalog = historyCatalogOf(task, tools);
+  for (; ; catalog.ignoreSummaries()) {
+    const answer = await searchChanges(catalog, task, tools);
+    if (answer !== undefined) return answer;
+  }
+}
+
+/** Undefined if an hour differs from its summary. */
+async function searchChanges(
+  catalog: HistoryCatalog,
+  task: ListChangesTask,
+  tools: KeysTools,
+): Promise<AgentAnswer | undefined> {
   const ranges = continuousRangesOf(await listOnceCaughtUp(catalog, task, { target: 'Newest' }, tools));
   const first = ranges[0];
   const last = ranges.at(-1);
@@ -39,6 +51,7 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
   };
   for (const hour of hours) {
     if (found.length > maxListedKeyChanges) break;
+    if (!(await catalog.confirmSummaries(hour.periods.flatMap(({ runs }) => runs)))) return undefined;
     found.push(...(await readChanges(catalog, hour, task, { ...tools, onRead })).toReversed());
   }
   const items = found.slice(0, maxListedKeyChanges);

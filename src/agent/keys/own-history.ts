@@ -11,6 +11,7 @@ import { throttleReports } from '../progress.ts';
 import { HistoryCatalog } from '../history/catalog.ts';
 import { continuousRangesOf, type HistoryListing } from '../history/continuous-ranges.ts';
 import { chooseRestore, futureTargetError, isLaterThanRequest } from '../replay/choose.ts';
+import { confirmedChoice } from '../replay/confirmed-choice.ts';
 import type { ReplayTarget } from '../protocol/replay-task.ts';
 import { fetchFirstUsableBase } from '../replay/usable-base.ts';
 import { changesInBase } from './base-changes.ts';
@@ -64,8 +65,10 @@ export async function listOnceCaughtUp(
   tools: KeysTools,
 ): Promise<HistoryListing> {
   const asked = parseTimeMs(task.askedTime);
+  // The clock of this node can be behind.
+  const since = Math.min(asked, tools.now());
   for (;;) {
-    const isLast = tools.now() > asked + task.delayMs + extraWaitMs[target.target];
+    const isLast = tools.now() > since + task.delayMs + extraWaitMs[target.target];
     const listing = await listOwnHistory(catalog, task);
     const { until = 0, last = 0n } = continuousRangesOf(listing).at(-1) ?? {};
     // Kubernetes notes whole seconds.
@@ -87,11 +90,13 @@ export async function loadKeysAtTarget(
 ) {
   const { moment: target, askedTime, folder } = task;
   const catalog = historyCatalogOf(task, tools);
-  const { restorePlan } = chooseRestore(await listOnceCaughtUp(catalog, task, target, tools), {
-    ...target,
-    askedTime,
-    copy: folder,
-  });
+  const { choice } = await confirmedChoice(
+    catalog,
+    target,
+    () => listOnceCaughtUp(catalog, task, target, tools),
+    (listing) => chooseRestore(listing, { ...target, askedTime, copy: folder }),
+  );
+  const { restorePlan } = choice;
   if (restorePlan === undefined) throw new Error('the recovery target has no restore plan');
   const path = join(folder, 'base');
   const { base } = await fetchFirstUsableBase(restorePlan, async (each) => {

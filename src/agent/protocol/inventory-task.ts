@@ -17,6 +17,11 @@ export interface InventoryLine {
   readonly inventory: readonly ClusterInventory[];
 }
 
+/** The log line after each day of a continuous backup that the agent has listed. */
+export interface ListingProgressLine {
+  readonly listedHours: { readonly done: number; readonly total: number };
+}
+
 /** What can be restored of one etcd cluster. */
 export interface ClusterInventory {
   readonly clusterID: string;

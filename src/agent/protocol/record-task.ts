@@ -55,7 +55,7 @@ export interface DivergentMember {
 
 /**
  * The log line in which the recorder reports the state of the continuous backup, every 5 s. Each line has the whole
- * state, unless it lacks `completeTime`: then only `trouble` is known.
+ * state, unless it lacks `completeTime`: then only `trouble` and `resumedCompleteTime` are known.
  */
 export interface HistoryStateLine {
   readonly history: HistoryState;
@@ -76,6 +76,11 @@ export interface HistoryState {
    * has read the store.
    */
   readonly completeTime?: string;
+  /**
+   * In place of `completeTime` while a recorder continues the chain of the one before, and still lists the history.
+   * `until` and `late` then cover only its own segments. Earlier operators take `completeTime` for the whole state.
+   */
+  readonly resumedCompleteTime?: string;
   /** The last revision in the store. */
   readonly revision?: string;
   /** The newest 16, the oldest first. The last one has no `until` while the recorder waits for a base. */
@@ -89,8 +94,13 @@ export interface HistoryState {
    * The newest 16 spans that only a newer minor version of etcd can restore, such as `3.6`. Absent without a downgrade.
    */
   readonly newerVersions?: readonly { readonly from: string; readonly until: string; readonly version: string }[];
-  /** Which snapshots of the cluster's folder have their data. Absent from a recorder of an earlier release. */
+  /**
+   * Which snapshots of the cluster's folder have their data. Only after a change, and in one of `linesPerSnapshotList`
+   * lines. Recorders of earlier releases have it in each line, or in none.
+   */
   readonly storedSnapshots?: StoredSnapshots;
+  /** In each line: when the last list of the snapshots began, and a digest of their IDs. */
+  readonly snapshotList?: { readonly time: string; readonly digest: string };
   /** The cluster ID of the oldest snapshot in the folder, if it is another one. */
   readonly earlierClusterID?: string;
   /** The total size of all segments. */
@@ -114,6 +124,9 @@ export interface HistoryState {
   readonly replacedBy?: Successor;
   readonly trouble?: { readonly reason: RecorderErrorReason; readonly message: string };
 }
+
+/** Five minutes. */
+export const linesPerSnapshotList = 60;
 
 /** The IDs of the snapshots whose data the recorder has found in the store, and when it listed them. */
 export interface StoredSnapshots {

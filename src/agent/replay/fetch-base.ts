@@ -22,6 +22,7 @@ import { appendSnapshotDigest } from '../formats/snapshot-digest.ts';
 import type { AgentAnswer, FetchTask } from '../protocol/task.ts';
 import { clearBlockingState } from '../restore/edit-database.ts';
 import { chooseRestore, type RestoreChoice } from './choose.ts';
+import { confirmedChoice } from './confirmed-choice.ts';
 import { listOnceTargetRecorded } from './wait-for-segment.ts';
 import { newestSnapshotAfter } from './passwords.ts';
 import type { ReplayOptions } from '../protocol/replay-task.ts';
@@ -64,11 +65,13 @@ export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, to
   const waiting = { now: Date.now, pause: () => delay(2_000, undefined, { signal: tools.stopping }) };
   const catalog = new HistoryCatalog(store, place.destination, place.cluster);
   const fingerprint = replay.fromBackup && (await backupFingerprint(catalog));
-  const listing = await listOnceTargetRecorded(catalog, replay, waiting);
-  const chosen =
-    replay.fromBackup === undefined
-      ? chooseRestore(listing, replay, given)
-      : await planFromBackup(catalog, listing, replay);
+  const { listing, choice: chosen } = await confirmedChoice(
+    catalog,
+    replay,
+    () => listOnceTargetRecorded(catalog, replay, waiting),
+    (all) =>
+      replay.fromBackup === undefined ? chooseRestore(all, replay, given) : planFromBackup(catalog, all, replay),
+  );
   const choice = await downloadBase(task, await checkForSuccessor(catalog, replay, chosen), tools);
   const path = restorePaths(task.folder).snapshot;
   // With an alarm, the replaying etcd would refuse all writes.

@@ -12,7 +12,7 @@ const maxSkewMs = 30_000;
  */
 export function clockSkewMs({ now, report }: ObservedHistory): number | undefined {
   if (report === undefined) return undefined;
-  const { time, completeTime = time } = report.state;
+  const { time, resumedCompleteTime = time, completeTime = resumedCompleteTime } = report.state;
   const ahead = Math.max(parseTimeMs(time), parseTimeMs(completeTime)) - now;
   if (ahead > maxSkewMs) return ahead;
   const behind = (report.writtenAfter ?? -Infinity) - parseTimeMs(time);

@@ -11,6 +11,12 @@ import type { ObservedHistory } from './observed.ts';
 export const lastReportedBackup = (o: ObservedHistory): BackupStatus =>
   parseHistoryNote(o.published)?.backup ?? o.cluster.status?.backup ?? {};
 
+/** Whether the newest writes could be restored when the status was last published. */
+export function hadBase(o: ObservedHistory): boolean {
+  const { from, interruptions = [] } = lastReportedBackup(o);
+  return from !== undefined && interruptions.every(({ until }) => until !== undefined);
+}
+
 /**
  * Which cluster has replaced this one, according to `replaced.json` in the backup store. Until a recorder has read the
  * store, the last note counts.

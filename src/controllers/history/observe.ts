@@ -1,27 +1,22 @@
 // One observation of the history of a cluster: all reads of a reconcile.
-import type { HistoryStateLine } from '../../agent/protocol/record-task.ts';
-import { agentContainer } from '../../agent/protocol/task.ts';
 import { trimSnapshotForList } from '../../crd/helpers/brief-snapshot.ts';
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { historyNoteName } from '../../crd/helpers/history-note.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
-import { annotations, labels } from '../../crd/labels.ts';
-import { KubeError } from '../../errors.ts';
+import { labels } from '../../crd/labels.ts';
 import { orAbsent, orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Cache } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { claimKind, configMapKind, podKind, type ConfigMap, type KubeObject, type Pod } from '../../kube/objects.ts';
+import { claimKind, configMapKind, podKind, type ConfigMap, type KubeObject } from '../../kube/objects.ts';
 import { joinKey } from '../../values/object-key.ts';
-import { isRecord, deepEqual } from '../../values/deep-equal.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { readClock } from '../../kube/operator-clock.ts';
 import { timeSince } from '../../values/time.ts';
-import { parseJsonAs } from '../agent-pod/answer.ts';
 import { colocationLabels } from '../agent-pod/node.ts';
 import { resolveAgentProgram, type AgentImageSource } from '../agent-pod/program.ts';
-import { currentContainer } from '../agent-pod/state.ts';
 import { listHealthyMembers } from '../shared/healthy-members.ts';
 import type { ReconcileSources } from '../runtime/generic-controller.ts';
 import { isBaseDue } from './bases.ts';
@@ -29,7 +24,8 @@ import { clockSkewMs } from './clock-skew.ts';
 import { isMarkingDone } from './missing-data.ts';
 import type { RecorderReport, ObservedHistory, StoreVolume } from './observed.ts';
 import { objectIdentityOf } from './recorder-pod.ts';
-import { currentRecorderOf, stateForCurrentSpec } from './recorder.ts';
+import { readRecorderLog } from './recorder-log.ts';
+import { completeTimeOf, currentRecorderOf, isOwnedBy, stateForCurrentSpec } from './recorder.ts';
 import { restoreTestLabels } from './trial-pod.ts';
 import { scheduleDueForTrial } from './trials.ts';
 import { uncachedRead, type CachedRead } from './watched-reads.ts';
@@ -97,7 +93,7 @@ async function withRecorder(
 ): Promise<ObservedHistory> {
   const { uid } = objectIdentityOf(objects.cluster);
   const before = last.get(key)?.uid === uid ? last.get(key) : undefined;
-  const read = await readRecorderLog(kube, objects.cluster, currentRecorderOf(objects));
+  const read = await readRecorderLog(kube, objects.cluster, currentRecorderOf(objects), before?.report);
   const o = withLatestReport({ ...objects, ...read }, before);
   const { listed, checkedIDs } = await readOtherSnapshotsIfNeeded(kube, o, before);
   const remembered = { uid, report: o.report, listed, checkedIDs, readAt: read.report && o.now };
@@ -116,7 +112,7 @@ function withLatestReport(o: ObservedHistory, before: HistoryMemory | undefined)
   const { report } = o;
   const { report: earlier, readAt } = before ?? {};
   if (earlier === undefined) return o;
-  if (report === undefined || (report.state.completeTime ?? report.state.trouble) === undefined)
+  if (report === undefined || (completeTimeOf(report.state) ?? report.state.trouble) === undefined)
     return { ...o, report: earlier };
   if (report.pod !== earlier.pod) return o;
   const writtenAfter = report.state.time === earlier.state.time ? earlier.writtenAfter : readAt;
@@ -192,10 +188,6 @@ async function readTrials(
   return { trials, ...(schedules && { schedules }) };
 }
 
-/** Whether this very EtcdCluster owns the Pod, by UID. */
-const isOwnedBy = ({ metadata }: EtcdCluster, pod: Pod): boolean =>
-  pod.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid) === true;
-
 const isTerminating = (object: KubeObject | undefined): boolean => object?.metadata?.deletionTimestamp !== undefined;
 
 /** Reads the PVC that is the backup destination, and the Pods that must share its node. Undefined for other stores. */
@@ -209,35 +201,6 @@ async function readStoreVolume(kube: Kube, namespace: string, { spec }: EtcdClus
   const { items } = await kube.list(podKind, { namespace, labels: colocationLabels(claim), cached: true });
   return { claim, isDeleted, isFor: modes.includes('ReadWriteOncePod') ? 'OnePod' : 'OneNode', sharers: items };
 }
-
-/** Reads the recorder's state from its log. It writes a line every 5 s, and each one has the whole state. */
-async function readRecorderLog(
-  kube: Kube,
-  cluster: EtcdCluster,
-  pod: Pod | undefined,
-): Promise<Pick<ObservedHistory, 'report' | 'logError'>> {
-  if (pod === undefined || !runsFor(cluster, pod)) return {};
-  const { namespace, name, uid } = objectIdentityOf(pod);
-  const clusterID = pod.metadata?.annotations?.[annotations.clusterID] ?? '';
-  try {
-    const lines = (await kube.log({ namespace, name }, agentContainer, 2)).split('\n');
-    const state = lines.flatMap((line) => parseJsonAs(line, isHistoryLine)?.history ?? []).at(-1);
-    return state === undefined ? {} : { report: { pod: uid, clusterID, state } };
-  } catch (error) {
-    if (error instanceof KubeError) return { logError: error.message };
-    throw error;
-  }
-}
-
-/**
- * Whether the Pod is a running continuous backup recorder of this very cluster. That of a deleted cluster with the same
- * name reports another backup.
- */
-const runsFor = (cluster: EtcdCluster, pod: Pod): boolean =>
-  isOwnedBy(cluster, pod) && currentContainer(pod, [agentContainer])?.state?.running !== undefined;
-
-/** Type guard for the log line in which a recorder reports its state. */
-const isHistoryLine = (value: object): value is HistoryStateLine => 'history' in value && isRecord(value.history);
 
 /**
  * Lists the cluster's other EtcdSnapshots, but only before a base, or when the snapshots in the store change: a

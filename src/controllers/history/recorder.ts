@@ -176,6 +176,14 @@ export function hasOutdatedRecorder(o: ObservedHistory): boolean {
   return o.recorders.some((pod) => wanted === undefined || isRecorderOutdated(pod, wanted.pod));
 }
 
+/** Whether this very EtcdCluster owns the Pod, by UID. */
+export const isOwnedBy = ({ metadata }: ObservedHistory['cluster'], pod: Pod): boolean =>
+  pod.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid) === true;
+
+/** The store has all writes before this time, also if the recorder has yet to list the older ones. */
+export const completeTimeOf = (state: HistoryState | undefined): string | undefined =>
+  state?.completeTime ?? state?.resumedCompleteTime;
+
 /** The state that the current recorder Pod has reported. */
 export const currentRecorderState = (o: ObservedHistory): HistoryState | undefined =>
   o.report?.pod === currentRecorderOf(o)?.metadata?.uid ? o.report?.state : undefined;

@@ -11,7 +11,7 @@ import { deepEqual } from '../../values/deep-equal.ts';
 import { clockSkewToleranceMs, parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { clockSkewMs } from './clock-skew.ts';
-import { lastReportedBackup, storedReplacement } from './known.ts';
+import { hadBase, lastReportedBackup, storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import { hasOutdatedRecorder, isRecorderIdle, stateForCurrentCluster } from './recorder.ts';
 import { trialEvents } from './trial-result.ts';
@@ -69,8 +69,18 @@ const significantFields = ({
  */
 function backupOf(o: ObservedHistory, refused: StepRefusals): BackupStatus {
   const state = trustedState(o);
-  const range = state === undefined ? lastReportedBackup(o) : toBackupStatus(state);
+  const range = state === undefined ? continuedBackup(o) : toBackupStatus(state);
   return withoutUndefined<BackupStatus>({ ...range, trial: nextTrialStatus(o, refused.CreateTrial) });
+}
+
+/** The last reported window, extended by the segments of a recorder that continues it, and still lists the rest. */
+function continuedBackup(o: ObservedHistory): BackupStatus {
+  const before = lastReportedBackup(o);
+  const state = stateForCurrentCluster(o);
+  if (state?.resumedCompleteTime === undefined || !hadBase(o) || clockSkewMs(o) !== undefined) return before;
+  const { until = before.until, lateSpans = [] } = toBackupStatus(state);
+  const earlier = (before.lateSpans ?? []).filter(({ from }) => !lateSpans.some((span) => span.from === from));
+  return withoutUndefined<BackupStatus>({ ...before, until, lateSpans: newestSpans([...earlier, ...lateSpans]) });
 }
 
 /**
@@ -200,7 +210,7 @@ export const historyStoppedEvent: EventContent = {
 /** The metric values of a cluster's continuous backup, such as its lag, recovery window, gaps and stored bytes. */
 export function historyMetricsOf(o: ObservedHistory): HistoryMetricValues {
   const state = trustedState(o);
-  const { from, until, interruptions = [] } = state ?? lastReportedBackup(o);
+  const { from, until, interruptions = [] } = state ?? continuedBackup(o);
   return withoutUndefined<HistoryMetricValues>({
     delayMs: isRecorderIdle(o) ? undefined : historyLagMs(o),
     intervalMs: durationMs(o.cluster.spec.backup?.history?.interval ?? ''),

@@ -15,9 +15,10 @@ import { agentOutOfMemoryMessage, outOfMemoryOf } from '../agent-pod/memory.ts';
 import { currentContainer, describeWaitProblem, agentWaitOf } from '../agent-pod/state.ts';
 import { baseInProgress } from './bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
-import { storedReplacement } from './known.ts';
+import { hadBase, storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import {
+  completeTimeOf,
   stopTimeOf,
   yieldsToRestore,
   currentRecorderOf,
@@ -39,7 +40,9 @@ export function historyLagMs(o: ObservedHistory): number | undefined {
   // With a clock that is ahead, the store can lag that much unnoticed.
   const skewMs = clockSkewMs(o);
   if (skewMs !== undefined) return Math.abs(skewMs);
-  const { time = '', completeTime = cluster.status?.backup?.until } = report?.state ?? {};
+  const state = report?.state;
+  const time = state?.time ?? '';
+  const completeTime = completeTimeOf(state) ?? cluster.status?.backup?.until;
   if (completeTime === undefined) return undefined;
   const at = now - parseTimeMs(time) < freshReportMs ? parseTimeMs(time) : now;
   return Math.max(0, at - parseTimeMs(completeTime));
@@ -86,11 +89,13 @@ function recordingVerdict(o: ObservedHistory, refused: StepRefusals): ConditionS
   const skewMs = clockSkewMs(o);
   if (skewMs !== undefined) return clockSkewVerdict(o, skewMs);
   const state = stateForCurrentCluster(o);
-  if (state?.completeTime === undefined || isLate(o)) return whyLate(o, refused);
-  return state.needsBaseSince === undefined && state.from !== undefined
-    ? onTimeVerdict(state)
-    : noBaseVerdict(o, refused);
+  if (state === undefined || completeTimeOf(state) === undefined || isLate(o)) return whyLate(o, refused);
+  return hasBase(o, state) ? onTimeVerdict(state) : noBaseVerdict(o, refused);
 }
+
+/** Whether the newest writes have a base. A recorder that still lists the history continues what the status says. */
+const hasBase = (o: ObservedHistory, { completeTime, needsBaseSince, from }: HistoryState): boolean =>
+  completeTime === undefined ? hadBase(o) : needsBaseSince === undefined && from !== undefined;
 
 /** The continuous backup's status condition when the clocks of its recorder Pod and the operator differ. */
 function clockSkewVerdict(o: ObservedHistory, skewMs: number): ConditionState {
@@ -220,9 +225,9 @@ function whyLagging(o: ObservedHistory, pod: Pod): Cause {
       reason: 'HistoryUnknown',
       message: `The operator cannot read the log of ${formatPodName(pod)}: ${o.logError}`,
     };
-  const { trouble, completeTime } = currentRecorderState(o) ?? {};
-  if (trouble !== undefined) return causeFromError(o, trouble);
-  return completeTime === undefined
+  const state = currentRecorderState(o);
+  if (state?.trouble !== undefined) return causeFromError(o, state.trouble);
+  return completeTimeOf(state) === undefined
     ? notStarted(`${formatPodName(pod)} is starting`)
     : {
         reason: 'HistoryLate',

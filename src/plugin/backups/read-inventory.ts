@@ -1,7 +1,7 @@
 // Lists the backups of a cluster with a short-lived agent Pod. So the credentials of the store stay in Kubernetes, and
 // cloud identities work.
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ClusterInventory, InventoryLine } from '../../agent/protocol/inventory-task.ts';
+import type { ClusterInventory, InventoryLine, ListingProgressLine } from '../../agent/protocol/inventory-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
 import { agentContainerOf, storeMountsOf, type AgentProgram } from '../../controllers/agent-pod/container.ts';
 import { observeAgentPod } from '../../controllers/agent-pod/observed.ts';
@@ -11,6 +11,7 @@ import { describeWaitProblem } from '../../controllers/agent-pod/state.ts';
 import { labels } from '../../crd/labels.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { Pod } from '../../kube/objects.ts';
+import { tryParseJSON } from '../../values/json.ts';
 import { podStartTimeoutMs } from '../../values/platform-times.ts';
 import { namespaceFlagOf, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
@@ -25,8 +26,13 @@ export async function readInventory(call: Invocation, cluster: EtcdCluster): Pro
   const pod = [namespace, `pod/${metadata?.name ?? ''}`];
   call.warn(`The Pod ${metadata?.name ?? ''} reads the store.\n`);
   try {
-    await waitForAgentSuccess(() => kubectl.json<Pod>(['get', ...pod]));
-    const log = await kubectl.read(['logs', ...pod, `--container=${agentContainer}`]);
+    const logs = ['logs', ...pod, `--container=${agentContainer}`];
+    const showProgress = async (): Promise<void> => {
+      const progress = formatListingProgress(await kubectl.tryRead([...logs, '--tail=1']));
+      if (progress !== undefined) call.warn(progress);
+    };
+    await waitForAgentSuccess(() => kubectl.json<Pod>(['get', ...pod]), showProgress);
+    const log = await kubectl.read(logs);
     const line = log.split('\n').find((each) => each.startsWith('{"inventory":'));
     if (line === undefined) throw new CliError('The log of the Pod has no list of backups.');
     const { inventory }: InventoryLine = JSON.parse(line);
@@ -34,6 +40,12 @@ export async function readInventory(call: Invocation, cluster: EtcdCluster): Pro
   } finally {
     await kubectl.tryRead(['delete', ...pod, '--wait=false']);
   }
+}
+
+/** How far the agent is, by the last line of its log. Undefined for another line. */
+export function formatListingProgress(line = ''): string | undefined {
+  const { listedHours }: Partial<ListingProgressLine> = Object(tryParseJSON(line));
+  return listedHours && `It has listed ${listedHours.done} of ${listedHours.total} hours of the continuous backup.\n`;
 }
 
 /**
@@ -104,14 +116,18 @@ function inventoryPod(cluster: EtcdCluster, program: AgentProgram): Pod {
   });
 }
 
+const pollsPerProgress = 5;
+
 /** Polls an agent Pod until it reports success. Throws a CliError if it fails, or does not start in time. */
-async function waitForAgentSuccess(read: () => Promise<Pod>): Promise<void> {
-  for (const deadline = Date.now() + podStartTimeoutMs; ; await delay(1_000)) {
+async function waitForAgentSuccess(read: () => Promise<Pod>, showProgress: () => Promise<void>): Promise<void> {
+  const deadline = Date.now() + podStartTimeoutMs;
+  for (let polls = 1; ; polls += 1, await delay(1_000)) {
     const { answer, end, wait } = observeAgentPod(await read(), '', [agentContainer]);
     if (answer?.ok === true) return;
     if (answer !== undefined) throw new CliError(answer.message);
     if (end !== undefined) throw new CliError(`The Pod has ended without an answer: ${end}.`);
     if (wait !== undefined && Date.now() > deadline)
       throw new CliError(`The Pod does not start: ${describeWaitProblem(wait, Date.now())}.`);
+    if (wait === undefined && polls % pollsPerProgress === 0) await showProgress();
   }
 }

@@ -13,6 +13,7 @@ import { StoreError } from '../../../src/errors.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { flattenBatches } from '../../support/builders/histories.ts';
 import { MemoryStore } from '../../support/fakes/memory-store.ts';
+import { withFaults } from '../../support/fakes/store-faults.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
 afterEach(() => void jest.restoreAllMocks());
@@ -103,12 +104,31 @@ test('a recorder that returns from a lost node hides no later write', async () =
 
 test('a recorder whose bases are deleted asks for a later snapshot, and names none as stored', async () => {
   await using recording = await Recording.startWithBase('3.6');
-  const before = recording.state?.storedSnapshots?.ids;
+  const before = recording.storedIDs;
   const time = Date.now();
   for (const { name } of await recording.store.list('')) if (name.endsWith('.db')) await recording.store.delete(name);
   await recording.until(() => recording.state?.needsBaseSince !== undefined);
   expect(Date.parse(recording.state?.needsBaseSince ?? '')).toBeGreaterThanOrEqual(time);
-  expect([before, recording.state?.storedSnapshots?.ids]).toEqual([[expect.any(String)], []]);
+  expect([before, recording.storedIDs]).toEqual([[expect.any(String)], []]);
+});
+
+test('a new recorder reports its newest write before it has listed the history', async () => {
+  await using recording = await Recording.startWithBase('3.6');
+  await recording.stop();
+  const { store, catalog } = recording;
+  const listed = Promise.withResolvers<void>();
+  const list = async (prefix: string) => {
+    if (prefix === catalog.snapshotFolder) await listed.promise;
+    return store.list(prefix);
+  };
+  recording.record({}, { store: { ...withFaults(store, {}), list } });
+  await recording.put('after');
+  const written = Date.now();
+  await recording.until(() => Date.parse(recording.state?.resumedCompleteTime ?? '') > written);
+  expect(recording.state?.completeTime).toBeUndefined();
+  listed.resolve();
+  await recording.until(() => recording.state?.from !== undefined);
+  expect(recording.state?.resumedCompleteTime).toBeUndefined();
 });
 
 test('a snapshot whose agent starts before the recorder is its base', async () => {

@@ -9,7 +9,7 @@ import { encodeRaftRequest } from '../../../src/agent/history/requests.ts';
 import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
 import { replayHistory } from '../../../src/agent/replay/replay.ts';
 import { takeSnapshot } from '../../../src/agent/snapshot/take-snapshot.ts';
-import type { AgentAnswer, FetchTask } from '../../../src/agent/protocol/task.ts';
+import type { AgentAnswer, AgentTask, FetchTask } from '../../../src/agent/protocol/task.ts';
 import { toHex } from '../../../src/etcd/endpoint.ts';
 import { replayPrepareCommand, replayCommand } from '../../../src/etcd/replay.ts';
 import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
@@ -169,7 +169,14 @@ export interface RestoreOptions extends Partial<Omit<FetchTask, 'replay'>> {
   readonly revisionFromClock?: true;
   /** The clock of the node. */
   readonly now?: () => number;
+  /** Runs the tasks Fetch and Replay in another process. */
+  readonly runAgent?: (task: AgentTask, host: string) => Promise<unknown>;
 }
+
+const agentRunner =
+  (tools: Parameters<typeof replayHistory>[1], runAgent: RestoreOptions['runAgent']) =>
+  (each: Extract<AgentTask, { kind: 'Fetch' | 'Replay' }>): Promise<unknown> =>
+    runAgent?.(each, tools.host) ?? (each.kind === 'Fetch' ? fetchSnapshot(each, tools) : replayHistory(each, tools));
 
 /** Restores a new etcd member from a backup store by the same steps as the restore Pod, and resolves when it serves. */
 export async function restoreAsPod(
@@ -184,6 +191,7 @@ export async function restoreAsPod(
     replacedRevision,
     revisionFromClock,
     now,
+    runAgent,
     ...asked
   }: RestoreOptions,
 ): Promise<{ readonly place: MemberSite; readonly answer: AgentAnswer }> {
@@ -197,11 +205,13 @@ export async function restoreAsPod(
   const where = { destination: task.destination, ...((asked.manifest ?? asked.file) ? {} : { cluster: task.cluster }) };
   const fetch = { folder, dataDir, version, quota: 2 ** 31, acceptsAuth: true, ...where, ...asked };
   const tools = { ...silentAgentTools, store, identities, host, patienceMs: 60_000 };
-  await fetchSnapshot({ ...fetch, kind: 'Fetch', ...(replay && { replay: { ...replay, copy } }) }, tools);
+  const fetching = { ...fetch, kind: 'Fetch', ...(replay && { replay: { ...replay, copy } }) } as const;
+  const run = agentRunner(tools, runAgent);
+  await run(fetching);
   if (replay !== undefined) {
     await runTool(minor, replayPrepareCommand({ version, folder, copy }), host);
     await using _ = await startStandaloneEtcd(minor, replayCommand({ copy }), host);
-    await replayHistory({ ...fetch, kind: 'Replay', copy }, tools);
+    await run({ ...fetch, kind: 'Replay', copy });
   }
   await runRestore(minor, { version, name, peerURL, folder, token: name, revisionJump });
   const answer = await finishRestore(

@@ -50,6 +50,8 @@ export class Recording implements AsyncDisposable {
   identity: () => Promise<ClientIdentity> = () => rejectIdentityLookup('agent');
   /** The last line of the recorder. */
   state: HistoryState | undefined;
+  /** Of the last line that had them. */
+  storedIDs: readonly string[] | undefined;
   clusterID = '';
   #stop: (() => Promise<void>) | undefined;
 
@@ -111,7 +113,10 @@ export class Recording implements AsyncDisposable {
       {
         store: this.store,
         identity: () => this.identity(),
-        say: ({ history }) => (this.state = history),
+        say: ({ history }) => {
+          this.state = history;
+          this.storedIDs = history.storedSnapshots?.ids ?? this.storedIDs;
+        },
         stopping: stopping.signal,
         waitingBytes: defaultUploadQueueBytes,
         // The test runs in the same process.
@@ -157,7 +162,7 @@ export class Recording implements AsyncDisposable {
     );
   }
 
-  async snapshot(at = this.first, changes: Partial<SnapshotTask> = {}): Promise<string> {
+  async snapshot(at = this.first, changes: Partial<SnapshotTask> = {}, now = Date.now): Promise<string> {
     const findIdentity = () => this.identity();
     const etcd = createEtcd({ findIdentity });
     const tls = at.secured === undefined ? {} : { tls: 'agent' };
@@ -172,7 +177,7 @@ export class Recording implements AsyncDisposable {
       startTime,
       ...changes,
     };
-    const tools = { ...snapshotToolsWith(this.store), etcd, openSnapshot: snapshotOpener(findIdentity), now: Date.now };
+    const tools = { ...snapshotToolsWith(this.store), etcd, openSnapshot: snapshotOpener(findIdentity), now };
     const answer = await takeSnapshot(task, tools).finally(() => etcd.close());
     return answer.ok ? (answer.manifestName ?? '') : '';
   }

@@ -38,6 +38,7 @@ export class SimulatedRecorder {
   readonly #batches: (readonly [SegmentChain, SegmentBatch])[] = [];
   readonly #clusterID: string;
   #batcher: SegmentBatcher | undefined;
+  #chain: SegmentChain | undefined;
   #lastReceived: ClusterData | undefined;
   #begin = 0;
   #uptimeMs = 0;
@@ -72,6 +73,7 @@ export class SimulatedRecorder {
   #cutInto(chain: SegmentChain, revision: bigint, time: number, latest: number): SegmentBatcher {
     const digest = this.#lastReceived === undefined ? noDigest : digestOf(this.#lastReceived);
     const position = { revision, time, digest: () => digest };
+    this.#chain = chain;
     this.#batcher = new SegmentBatcher(position, 'a', (batch) => this.#batches.push([chain, batch]), latest);
     return this.#batcher;
   }
@@ -93,6 +95,11 @@ export class SimulatedRecorder {
     this.#batcher?.markComplete(this.#now);
     this.#batcher?.flushRemaining();
     for (const [chain, batch] of this.#batches.splice(0)) this.keeper.addStoredRun(await chain.add(batch));
+  }
+
+  /** As by SIGTERM. */
+  async stop(): Promise<void> {
+    await this.#chain?.close();
   }
 
   /** A linearizable read that finds nothing new, as once a second. */

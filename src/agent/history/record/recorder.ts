@@ -17,9 +17,11 @@ import type { Generation, Segment } from '../names.ts';
 import type { HistoryStateLine, HistoryState, RecordTask } from '../../protocol/record-task.ts';
 import { HistoryCatalog } from '../catalog.ts';
 import { completionUpperBound, snapshotCompletedAt } from '../continuous-ranges.ts';
+import { ignoreSummaryError } from '../summary-store.ts';
+import { SnapshotListLog } from './snapshot-list-log.ts';
 import { SegmentBatcher } from './segment-batcher.ts';
 import { RetentionManager } from './retention-manager.ts';
-import { formatTimeWithMs, storedHistoryStateOf } from './state.ts';
+import { formatTimeWithMs, resumedStateOf, storedHistoryStateOf } from './state.ts';
 import { TakeoverGuard } from './takeover-guard.ts';
 import { RecorderErrors } from './recorder-errors.ts';
 import { UploadQueue } from './upload-queue.ts';
@@ -79,8 +81,11 @@ export class Recorder {
   readonly #takeoverGuard: TakeoverGuard;
   readonly #errors: RecorderErrors;
   readonly #uploads: UploadQueue;
+  readonly #snapshotLog = new SnapshotListLog();
   readonly #ended = new AbortController();
-  #generation: Generation | undefined;
+  #chain: SegmentChain | undefined;
+  /** The chain of the recorder before, which this one continues. */
+  #resumedChain: SegmentChain | undefined;
   #batcher: SegmentBatcher | undefined;
   /** The store has all writes before this time. */
   #completeTime = 0;
@@ -126,6 +131,7 @@ export class Recorder {
       this.#batcher?.flushRemaining();
       await this.#uploads.drain();
       this.#report();
+      await this.#chain?.close().catch(ignoreSummaryError);
     } finally {
       clearInterval(reporting);
       clearInterval(cutting);
@@ -151,17 +157,13 @@ export class Recorder {
     const position = { revision: end.last, digest: () => end.digest, time: end.time };
     this.#completeTime = end.time;
     const latest = Math.max(end.time, end.late?.until ?? 0);
-    this.#startBatcher(
-      new SegmentChain(this.#catalog, this.#task.recipients, generation, end),
-      position,
-      end.member,
-      latest,
-    );
+    this.#resumedChain = new SegmentChain(this.#catalog, this.#task.recipients, generation, end);
+    this.#startBatcher(this.#resumedChain, position, end.member, latest);
     return position;
   }
 
   #startBatcher(chain: SegmentChain, position: StreamPosition, member: string, latest?: number): SegmentBatcher {
-    this.#generation = chain.part;
+    this.#chain = chain;
     this.#batcher = new SegmentBatcher(position, member, (batch) => this.#uploads.add(chain, batch), latest);
     return this.#batcher;
   }
@@ -175,7 +177,7 @@ export class Recorder {
         // Generations are ordered by this time, also if the clock of this node is behind that of the last one.
         const latest = Math.max(
           this.#retention.latestBegin,
-          this.#generation?.begin ?? 0,
+          this.#chain?.part.begin ?? 0,
           this.#batcher?.latestTime ?? 0,
         );
         const begin = Math.max(position.time, latest + 1);
@@ -206,13 +208,10 @@ export class Recorder {
   async #runRetention(): Promise<void> {
     const retention = this.#retention;
     const { listMs, againMs } = this.#tools.pace;
-    for (let listedAt = -Infinity; ;) {
-      const listsAll = performance.now() - listedAt >= listMs * (retention.hourCount + 1);
-      await this.#errors.retryUntilSuccess('listing', () =>
-        listsAll ? retention.listAll() : retention.listSnapshots(),
-      );
-      if (listedAt === -Infinity) this.#report();
-      if (listsAll) listedAt = performance.now();
+    for (;;) {
+      const isFirst = retention.listing === undefined;
+      await this.#errors.retryUntilSuccess('listing', () => retention.listWhatIsDue(listMs, this.#hasBase));
+      if (isFirst) this.#report();
       this.#noteUnreadable();
       this.#requestSegmentsAfterSnapshots();
       this.#takeoverGuard.requestPoll();
@@ -241,18 +240,21 @@ export class Recorder {
   }
 
   #state(): HistoryState {
-    const { listing, expired, abilities, storedSnapshots } = this.#retention;
+    const { listing, expired, abilities, added } = this.#retention;
     const nothing = { runs: [], voids: [], snapshots: [], now: Date.now() };
     const stored = storedHistoryStateOf(listing ?? nothing, this.#task.cluster.id, expired, abilities);
+    const trouble = this.#errors.mostSevere(this.#tools.pace.lineMs);
+    // If the list fails, the last status must not count for ever.
+    const isResuming = listing === undefined && trouble === undefined && this.#chain === this.#resumedChain;
     return withoutUndefined<HistoryState>({
       time: formatTimeWithMs(Date.now()),
       ...stored,
       needsBaseSince: this.#needsBaseSince(stored),
-      storedSnapshots,
+      ...(isResuming ? resumedStateOf(added, this.#completeTime) : {}),
       completeTime:
         listing === undefined || this.#completeTime === 0 ? undefined : formatTimeWithMs(this.#completeTime),
       replacedBy: this.#takeoverGuard.successor,
-      trouble: this.#errors.mostSevere(this.#tools.pace.lineMs),
+      trouble,
     });
   }
 
@@ -267,10 +269,11 @@ export class Recorder {
     return earliest && formatTimeWithMs(Math.max(parseTimeMs(earliest), this.#baseMissingSince ?? 0));
   }
 
-  /** Logs the state. Before the first list only with an error: the line would say that nothing can be restored. */
+  /** Logs the state, unless the line would only say that nothing is known. */
   #report(): void {
     const history = this.#state();
     this.#hasBase = history.newestBase !== undefined;
-    if (history.completeTime !== undefined || history.trouble !== undefined) this.#tools.say({ history });
+    if ((history.completeTime ?? history.resumedCompleteTime ?? history.trouble) === undefined) return;
+    this.#tools.say({ history: { ...history, ...this.#snapshotLog.nextFields(this.#retention.storedSnapshots) } });
   }
 }

@@ -25,7 +25,7 @@ export async function findResumePoint(
   const newestFirst = [...Map.groupBy(hours, ({ hour }) => hour)].sort(([a], [b]) => (a < b ? 1 : -1));
   let pastHours = 0;
   for (const [, ofParts] of newestFirst) {
-    const found = await catalog.listRuns(ofParts, []);
+    const found = await catalog.listRuns(ofParts, { revisions: [] });
     runs.push(...found);
     if (found.some(({ since }) => since <= now)) pastHours += 1;
     if (pastHours === pastHoursToList) break;

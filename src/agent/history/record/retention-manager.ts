@@ -3,11 +3,12 @@
 // Danger avoided: the recorder deletes the history of another cluster with the same name, or what a running restore
 // still reads.
 import { deepEqual } from '../../../values/deep-equal.ts';
+import { ignoreSummaryError } from '../summary-store.ts';
 import { AgentError } from '../../failure.ts';
 import type { KeyChange } from '../../protocol/key-sets.ts';
 import { snapshotID } from '../../protocol/names.ts';
 import { writeMarker } from '../chain.ts';
-import { hourAt, hourFolder, hourMarkers, keysMarker, segmentName, invalidationMarker } from '../names.ts';
+import { hourAt, hourFolder, hourMarker, hourMarkers, keysMarker, segmentName, invalidationMarker } from '../names.ts';
 import type { HourPartition, HistoryIndex, Invalidation } from '../names.ts';
 import type { RecordTask, StoredSnapshots } from '../../protocol/record-task.ts';
 import type { SegmentRun } from '../runs.ts';
@@ -20,6 +21,9 @@ import { formatTimeWithMs } from './state.ts';
 
 /** The most snapshot IDs in the recorder's report. More would make each line of the log too long. */
 const maxSnapshotIDs = 1_000;
+
+/** After this many lists of the snapshots, half an hour, the summary is renewed. */
+const maxRoundsPerSummary = 60;
 
 /** How many objects of an expired part of the continuous backup are deleted from the store at once. */
 const deleteConcurrency = 8;
@@ -51,6 +55,10 @@ export class RetentionManager {
   /** The end of the chain, and what was stored since a list began. */
   #last: SegmentRun | undefined;
   #added: SegmentRun[] = [];
+  /** When the last list of hours has ended, and the last one without summaries. */
+  #listAt = -Infinity;
+  #fullListAt = -Infinity;
+  #hasSummarizedOthers = false;
 
   /** `now`: milliseconds of a clock that never jumps. */
   constructor(catalog: HistoryCatalog, task: RecordTask, now = () => performance.now()) {
@@ -70,6 +78,11 @@ export class RetentionManager {
   /** The folders of the hours that the store only has for restores that have begun. */
   get expired(): ReadonlySet<string> {
     return new Set(this.#expired.keys());
+  }
+
+  /** What this recorder has stored since the last list began, or since its start. */
+  get added(): readonly SegmentRun[] {
+    return this.#added;
   }
 
   get hourCount(): number {
@@ -106,23 +119,76 @@ export class RetentionManager {
     this.#added.push(run);
   }
 
-  async listAll(): Promise<void> {
+  /**
+   * Lists the snapshots, and the hours if they are due: all of them after one `listMs` for each. Long lists wait for a
+   * base, because none is found meanwhile.
+   */
+  async listWhatIsDue(listMs: number, hasBase: boolean): Promise<void> {
+    const rounds = this.hourCount + 1;
+    if (hasBase && this.#now() - this.#fullListAt >= listMs * rounds) await this.listAll();
+    else if (this.#now() - this.#listAt >= listMs * Math.min(rounds, maxRoundsPerSummary)) await this.listOpenHours();
+    else await this.listSnapshots();
+    if (!hasBase || this.#hasSummarizedOthers) return;
+    this.#hasSummarizedOthers = true;
+    await this.#summarizeOthers().catch(ignoreSummaryError);
+  }
+
+  /** Lists each hour, and so finds what others have deleted. */
+  listAll(): Promise<void> {
+    return this.#list('All');
+  }
+
+  /** Lists the hours that no summary has closed. */
+  listOpenHours(): Promise<void> {
+    return this.#list('Open');
+  }
+
+  async #list(which: 'All' | 'Open'): Promise<void> {
     const last = this.#last;
     const known = this.#added.length;
-    const { hours: marked, voids, keyChanges } = await this.#listOwnIndex();
+    const index = await this.#listOwnIndex();
+    const { hours: marked, voids, keyChanges } = index;
     // Somebody has deleted the marker of the hour that is being written.
     const unmarked = last === undefined || marked.some((hour) => hourFolder(hour) === hourFolder(last)) ? [] : [last];
     for (const name of unmarked.flatMap(hourMarkers)) await writeMarker(this.#catalog, name);
     this.#keyChanges = await this.#markKeys(keyChanges);
     const hours = [...marked, ...unmarked];
     const snapshots = await this.#snapshots();
-    const isOwnEnd = (hash: string): boolean =>
+    const endsRun = (hash: string): boolean =>
       hash === last?.end.hash || this.#added.slice(known).some(({ end }) => end.hash === hash);
-    const runs = await this.#catalog.listRuns(hours, boundaryRevisions(snapshots, voids), isOwnEnd);
+    const ends = { revisions: boundaryRevisions(snapshots, voids), endsRun };
+    const catalog = this.#catalog;
+    const runs = await (which === 'All'
+      ? catalog.listRuns(hours, ends)
+      : catalog.listRunsWithSummaries({ ...index, hours }, ends));
+    this.#listAt = this.#now();
+    if (which === 'All' || !catalog.hasUsedSummaries) this.#fullListAt = this.#now();
     this.#hours = hours;
     this.#listing = { runs, voids, snapshots };
     this.#added = this.#added.slice(known);
     this.#updateExpired();
+    for (const id of this.#ownIDs) {
+      const own = runs.filter(({ part }) => part.clusterID === id);
+      await catalog.summaries.write(index, id, own).catch(ignoreSummaryError);
+    }
+  }
+
+  /**
+   * Summarizes the histories of other cluster IDs in this folder. That of a lost cluster stays for ever, and each
+   * restore reads it.
+   */
+  async #summarizeOthers(): Promise<void> {
+    const catalog = this.#catalog;
+    const index = await catalog.listIndex();
+    const hours = index.hours.filter(({ part }) => !this.#ownIDs.includes(part.clusterID));
+    const revisions = boundaryRevisions(this.#listing?.snapshots ?? [], index.voids);
+    const runs = await catalog.listRunsWithSummaries({ ...index, hours }, { revisions });
+    for (const [id, its] of Map.groupBy(runs, ({ part }) => part.clusterID))
+      await catalog.summaries.write(index, id, its);
+  }
+
+  get #ownIDs(): readonly string[] {
+    return [this.#task.cluster.id, ...this.#task.earlierIDs];
   }
 
   async listSnapshots(): Promise<void> {
@@ -133,7 +199,7 @@ export class RetentionManager {
     this.#listing &&= { ...this.#listing, snapshots };
     // An old snapshot has come back. The runs are too coarse to tell when its revision was reached.
     if (boundaryRevisions(added, []).some((revision) => runs.some(({ end }) => end.last > revision)))
-      await this.listAll();
+      await this.listOpenHours();
   }
 
   async #snapshots(): Promise<HistoryListing['snapshots']> {
@@ -154,6 +220,8 @@ export class RetentionManager {
     const hour = this.#hours.find((each) => hourFolder(each) === due);
     // A recorder that has never reached its cluster can be a copy in another Kubernetes cluster.
     if (hour === undefined || this.etcdVersion === undefined) return;
+    // A summary can have segments that are gone, and so a base that restores nothing.
+    if (this.#fullListAt === -Infinity) return;
     const { store, folder } = this.#catalog;
     const prefix = `${folder}${hourFolder(hour)}`;
     const names = (await this.#catalog.listSegments(hour)).map((segment) => `${prefix}${segmentName(segment)}`);
@@ -163,7 +231,8 @@ export class RetentionManager {
     }
     // Ignored: parts of uploads that stay do no harm, and many keys are not allowed to list uploads.
     await store.clean(prefix).catch(() => undefined);
-    for (const name of hourMarkers(hour)) await store.delete(`${folder}${name}`);
+    for (const { name } of await store.list(`${folder}${hourMarker(hour)}_`)) await store.delete(name);
+    await store.delete(`${folder}${hourMarker(hour)}`);
     this.#hours = this.#hours.filter((each) => each !== hour);
   }
 
@@ -192,7 +261,7 @@ export class RetentionManager {
         'a newer operator has written it. Upgrade the operator, or set another `prefix`',
       );
     }
-    const own = [this.#task.cluster.id, ...this.#task.earlierIDs];
+    const own = this.#ownIDs;
     const hours = index.hours.filter(({ part }) => own.includes(part.clusterID));
     return { ...index, hours, keyChanges: index.keyChanges.filter(({ clusterID }) => own.includes(clusterID)) };
   }
@@ -226,7 +295,7 @@ export class RetentionManager {
     for (const member of divergent.filter((each) => !isMarked(each))) {
       const recent = await this.#catalog.listRuns(
         hours.filter(({ hour }) => hour >= hourAt(now)),
-        [],
+        { revisions: [] },
       );
       const time = Math.max(now, ...recent.map(({ end }) => end.time));
       await writeMarker(this.#catalog, invalidationMarker({ ...member, clusterID: cluster.id, time }));

@@ -8,6 +8,7 @@ import { recoveryOverviewOf } from '../overview.ts';
 import type { HistoryState, Interruption } from '../../protocol/record-task.ts';
 import { earlierClusterIDOf } from '../../protocol/snapshot-match.ts';
 import { recoveryWindows, type RecoveryWindow } from '../recovery-windows.ts';
+import type { SegmentRun } from '../runs.ts';
 import { subtractSpans, intersectSpans, unionOfSpans } from '../spans.ts';
 import {
   continuousRangesOf,
@@ -72,6 +73,18 @@ export function storedHistoryStateOf(
     oldestBase: oldest?.manifestName,
     ...(newest === undefined ? {} : newestRangeState(newest)),
   });
+}
+
+/** What a recorder knows before it has listed the history. `added`: the runs with which it has continued the chain. */
+export function resumedStateOf(added: readonly SegmentRun[], completeTime: number): Partial<HistoryState> {
+  const last = added.at(-1);
+  if (completeTime === 0) return {};
+  const late = unionOfSpans(added.flatMap((run) => run.late ?? []));
+  return {
+    resumedCompleteTime: formatTimeWithMs(completeTime),
+    late: late.slice(-maxListedSpans).map(formatSpan),
+    ...(last && { until: formatTimeWithMs(last.end.time) }),
+  };
 }
 
 /** When a base snapshot began, in milliseconds since the epoch. */

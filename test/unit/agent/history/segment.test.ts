@@ -148,6 +148,8 @@ test('a newer format is noticed, and other files are not', () => {
     hours: [],
     voids: [],
     keyChanges: [],
+    reopened: new Set(),
+    summaries: [],
     hasNewerFormat: false,
   });
 });

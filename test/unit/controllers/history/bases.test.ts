@@ -1,6 +1,9 @@
 // The snapshots that the operator takes for a history, and deletes again.
 import { describe, expect, test } from '@jest/globals';
+import { SnapshotListLog } from '../../../../src/agent/history/record/snapshot-list-log.ts';
+import { agentContainer } from '../../../../src/agent/protocol/task.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { isDataMissing } from '../../../../src/crd/labels.ts';
 import { labels, snapshotAppName } from '../../../../src/crd/labels.ts';
 import { podKind } from '../../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
@@ -38,6 +41,18 @@ test('a base from the future does not postpone the next one', async () => {
   });
   await histories.pass();
   expect(await count(env)).toBe(1);
+});
+
+test('a need for a base that is dated in the future postpones none, and gets no series of them', async () => {
+  const { env, histories } = await historyRecording();
+  const before = await count(env);
+  for (const _ of [1, 2]) {
+    env.now += minute;
+    await env.recorderReports(asking(env.begin + 45 * day));
+    await histories.pass();
+    await env.completeSnapshots();
+  }
+  expect(await count(env)).toBe(before + 1);
 });
 
 describe('the first base', () => {
@@ -265,6 +280,38 @@ test('a snapshot whose data has left the store is not Ready until the data is ba
   expect(await readyWith([], 1_000)).toBe('Succeeded True SnapshotComplete');
   expect(await readyWith([], minute)).toBe('Succeeded False SnapshotNotFound');
   expect(await readyWith(['0123abcd'], minute)).toBe('Succeeded True SnapshotComplete');
+});
+
+describe('a snapshot without data is found', () => {
+  async function withSnapshot(changes: object = {}) {
+    const { env, histories } = await historyRecording();
+    await env.create();
+    await env.completeSnapshots(changes);
+    env.now += minute;
+    const isMarked = async () => isDataMissing(await env.others.get(etcdSnapshots, { ...at, name: 'first' }));
+    return { env, histories, isMarked };
+  }
+
+  test('if its completion is dated in the future', async () => {
+    const { env, histories, isMarked } = await withSnapshot({ completionTime: '2100-01-01T00:00:00Z' });
+    await env.recorderReports({ storedSnapshots: { time: rfc3339(env.now), ids: [] } });
+    await histories.pass();
+    expect(await isMarked()).toBe(true);
+  });
+
+  test('if only one line in five minutes has the IDs', async () => {
+    const { env, histories, isMarked } = await withSnapshot();
+    const log = new SnapshotListLog();
+    const time = rfc3339(env.now);
+    const ids = Array.from({ length: 720 }, (_, n) => n.toString(16).padStart(8, '0'));
+    const state = { time, completeTime: time, interruptions: [], late: [], bytes: 0 };
+    const lines = Array.from({ length: 120 }, () => ({ history: { ...state, ...log.nextFields({ time, ids }) } }));
+    expect(lines.filter(({ history }) => history.storedSnapshots !== undefined)).toHaveLength(2);
+    const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+    env.others.writeLog({ ...at, name: 'shop-recorder' }, agentContainer, text);
+    await histories.pass();
+    expect(await isMarked()).toBe(true);
+  });
 });
 
 describe('deletion', () => {

@@ -314,3 +314,30 @@ test.each<[string, number, (env: HistoryTestEnv) => RecorderReport, number]>([
   await histories.pass();
   expect(histories.events.filter(({ reason }) => reason === 'HistoryShortened')).toHaveLength(warnings);
 });
+
+describe('while a new recorder continues the chain, and still lists the history', () => {
+  const listing = { from: undefined, completeTime: undefined, oldestBase: undefined, newestBase: undefined, bytes: 0 };
+
+  test('the backup is on time, and its recovery window grows', async () => {
+    const { env, histories } = await historyRecording();
+    const before = (await env.note())?.backup;
+    env.now += 5 * minute;
+    await env.recorderReports({ ...listing, resumedCompleteTime: rfc3339(env.now) });
+    await histories.pass();
+    expect(await env.verdict()).toBe('True HistoryOnTime');
+    expect((await env.note())?.backup).toEqual({ ...before, until: rfc3339(env.now) });
+    expect(histories.events).toEqual([]);
+  });
+
+  test('a backup that had no base still has none', async () => {
+    const { env, histories } = await historyRecording();
+    const from = rfc3339(env.now);
+    await env.recorderReports({ needsBaseSince: from, interruptions: [{ from, cause: 'Compacted' }] });
+    await histories.pass();
+    env.now += 5 * minute;
+    await env.recorderReports({ ...listing, resumedCompleteTime: rfc3339(env.now) });
+    await histories.pass();
+    expect(await env.verdict()).toBe('False NoBase');
+    expect((await env.note())?.backup.until).toBe(from);
+  });
+});
