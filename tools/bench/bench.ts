@@ -8,6 +8,7 @@ import { checkout, versions } from '../build/catalog.mjs';
 import { chosenKubernetes } from '../build/kubernetes.mjs';
 import { exec } from '../cluster/exec.ts';
 import { startLocalEnv } from '../test-env.ts';
+import { measureAge } from './age.ts';
 import { measureCheck } from './check.ts';
 import { compare } from './compare.ts';
 import { measureDegraded } from './degraded.ts';
@@ -115,6 +116,8 @@ async function runBenchmark(
       return { amounts: await measureLarge(times, report) };
     case 'wal':
       return { amounts: await measureWAL(times, report) };
+    case 'age':
+      return { amounts: await measureAge(times, report) };
     case 'check':
       return { amounts: await measureCheck(await env(), times, report) };
     case 'idle':

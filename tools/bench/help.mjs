@@ -54,6 +54,7 @@ Benchmarks
   degraded            how long clients suffer from a slow, stuck or cut-off member. Only with --only
   usage               CPU, memory and write pauses of a usage analysis. Only with --only
   wal                 what the frequent raft snapshots of a small volume cost. Only with --only
+  age                 what agents cost with a backup of 30 and of 300 days. Only with --only
   lifecycle           time, write pauses and memory with a large database. Only with --only
 
 Benchmarks that are gone. The command measures nothing for them, and names the test of their subject

@@ -33,6 +33,7 @@ const allBenchmarks = [
   'degraded',
   'usage',
   'wal',
+  'age',
   'lifecycle',
 ] as const;
 
