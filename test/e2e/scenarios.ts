@@ -2,6 +2,7 @@
 import { robustnessScenario } from '../robustness/scenario.ts';
 import { drawSchedule } from '../robustness/schedule.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
+import { admissionOfObjects, admissionOfPods } from './admission.ts';
 import { applications } from './applications.ts';
 import { argoCD } from './argo-cd.ts';
 import { byHand } from './by-hand.ts';
@@ -193,6 +194,8 @@ export const scenarios: readonly Scenario[] = [
   quickstart,
   ...correctedSpecs,
   ...policies,
+  admissionOfPods,
+  admissionOfObjects,
   ...preparedRestores,
   agentsUnderPolicies,
   platform,
