@@ -34,12 +34,17 @@ function withoutNote(m: ObservedMember): ObservedMember {
   const { degraded: _, ...latch } = m.latch;
   return { ...m, latch };
 }
-const movedAhead: build.Modifier = (o) =>
-  change('a', (m) => {
-    const { degraded } = m.latch;
-    const move = { at: o.now + 3_600_000, term: 0 };
-    return degraded === undefined ? m : { ...m, latch: { ...m.latch, degraded: { move, ...degraded } } };
-  })(o);
+const movedAhead: build.Modifier = (o) => {
+  const degraded = {
+    cause: 'SlowDisk',
+    evidence: '',
+    relapses: 0,
+    since: 0,
+    endedAt: 1,
+    move: { at: o.now + 3_600_000, term: 0 },
+  } as const;
+  return change('c', (m) => ({ ...m, latch: { ...m.latch, degraded } }))(o);
+};
 const answering: build.MemberModifier = (m) =>
   m.answer.reachable ? { ...m, answer: { ...m.answer, linearizable: true } } : m;
 const cordon =
