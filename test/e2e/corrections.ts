@@ -41,13 +41,12 @@ export const failedChange: Scenario = {
   },
 };
 
-/** A revert arrives at an unready canary outside of a maintenance window, and at first members without a quorum. */
+/** A revert arrives outside of a maintenance window: at an unready canary, and at first members without a quorum. */
 export const correction: Scenario = {
   name: 'correction',
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
-  timeoutSeconds: 300,
   causes: { stalls: ['RolloutStalled', 'Unreachable', 'SidecarFailing'] },
   run: async (run) => {
     await applyFaultPolicy(run);
@@ -76,8 +75,7 @@ async function correctFirstMembers(run: ScenarioRun): Promise<void> {
   await applyCluster(run, 'new', wrong('isolated'));
   await waitForPlan(run, 'new', 'Unreachable');
   const claims = uidsOf(await memberClaims(run, 'new')).join();
-  // Without a window: a member with the wrong spec can come to serve through corrected peers, and then waits for one.
-  await applyCluster(run, 'new', { size });
+  await applyCluster(run, 'new', { size, maintenance });
   // Two corrected members have a quorum. The third dials them and serves, so it waits for the window.
   await waitForPlan(run, 'new', 'WaitingForWindow');
   await applyCluster(run, 'new', { size });
