@@ -1,5 +1,5 @@
 /**
- * The VerticalPodAutoscaler of docs/resources.md under the autoscaler's own CRD, and the Pods that the scale subresource
+ * The VerticalPodAutoscaler of docs/other-controllers.md under the autoscaler's own CRD, and the Pods that the scale subresource
  * of its target selects. No program of the autoscaler runs.
  *
  * @level full
@@ -26,7 +26,7 @@ import { examplePod } from '../../unit/controllers/cluster/desired/example.ts';
 const autoscalersPath = '/apis/autoscaling.k8s.io/v1/namespaces/default/verticalpodautoscalers';
 const podsPath = '/api/v1/namespaces/default/pods';
 const manifest = parse(
-  blocksOf('docs/resources.md').find(({ text }) => text.includes('kind: VerticalPodAutoscaler'))?.text ?? '',
+  blocksOf('docs/other-controllers.md').find(({ text }) => text.includes('kind: VerticalPodAutoscaler'))?.text ?? '',
 );
 
 let env: CrdTestEnv;
