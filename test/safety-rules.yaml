@@ -222,6 +222,15 @@ test/unit/controllers/cluster/loop/images.test.ts:
   - the only voter is replaced only after its image is checked
 test/unit/controllers/cluster/loop/large-database.test.ts:
   - a learner that copies a large database is not replaced
+test/unit/controllers/cluster/loop/admission-pods.test.ts:
+  - a patch that admission turns into a restart goes to one member at a time
+  - no member stops for a patch if a webhook also denies its new Pod
+  - a rollout stops if new Pods cannot get the label of the load balancer
+test/unit/controllers/cluster/rules/admission/restart.test.ts:
+  - a patch restarts no voter that the quorum needs, and none beside another one
+  - no healthy voter leaves while admission keeps all others out of the Service
+test/unit/controllers/certificates/overrides.test.ts:
+  - a new certificate restarts no member
 test/unit/controllers/cluster/loop/policies.test.ts:
   - the only voter is never the trial of an image
   - no member is the trial of a downgrade

@@ -257,7 +257,7 @@ export const stages: readonly Stage[] = [
       { rule: storageRule, needs: [] },
       { rule: correctionRule, needs: needsToCorrectMembers },
       { rule: unreadyRule, needs: 'nothing' },
-      { rule: rolloutRule, needs: needsToRestartMembers },
+      { rule: rolloutRule, needs: [...needsToRestartMembers, 'serving labels'] },
       {
         rule: authenticationRule,
         needs: ['user', 'started members', 'own data', 'quorum', 'same data', 'one membership list'],

@@ -26,7 +26,7 @@ import { latchOf } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
-import { isActRefused } from '../observed/refusals.ts';
+import { isActOrPatchRefused } from '../observed/refusals.ts';
 import { hasTimerOfKind } from '../observed/timers.ts';
 import type { LogsToRead, RelatedToRead } from './by-name.ts';
 import type { EtcdReads } from './etcd-reads.ts';
@@ -264,7 +264,7 @@ function membersWithoutClaim(cluster: ClusterName, reads: KubeReads, { membershi
 export function needsPeerConnections(
   o: Parameters<typeof isRolling>[0] & Pick<Observed, 'nodes' | 'earlier' | 'refusals' | 'tasks'>,
 ): boolean {
-  if (isActRefused(o) || hasTimerOfKind(o, 'apart', 'uncompared', 'unserved') || isRolling(o)) return true;
+  if (isActOrPatchRefused(o) || hasTimerOfKind(o, 'apart', 'uncompared', 'unserved') || isRolling(o)) return true;
   if (acceptedTasks(o, 'ReplaceMember').length > 0) return true;
   if (mayNeedSpace(o) || o.members.some(isSilentProcess)) return true;
   const voters = o.members.filter((m) => m.listed?.isLearner === false || (m.answer.reachable && !m.answer.isLearner));

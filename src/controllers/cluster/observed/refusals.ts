@@ -60,6 +60,9 @@ export type RefusalTarget = keyof Refusals;
 export const isActRefused = ({ refusals }: { readonly refusals?: Refusals }, ...reasons: readonly Reason[]): boolean =>
   refusals?.plan !== undefined && (reasons.length === 0 || reasons.includes(refusals.plan.reason));
 
+export const isActOrPatchRefused = ({ refusals }: { readonly refusals?: Refusals }): boolean =>
+  refusals?.plan !== undefined || Object.values<Refusal>({ ...refusals }).some(isBlockedPatch);
+
 /** The refused steps of quiet acts, the oldest first. */
 export const refusedQuietSteps = (refusals: Refusals = {}): readonly (Refusal & { readonly target: string })[] =>
   Object.entries<Refusal>({ ...refusals }).flatMap(([key, refusal]) =>

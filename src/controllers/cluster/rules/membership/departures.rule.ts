@@ -44,6 +44,7 @@ import {
   areNewMembersUnschedulable,
   isRemovedBeforeReplacement,
 } from '../integrity/corrupt.ts';
+import { lacksSelectedLabel } from '../network/client-service.ts';
 import { actIfAny, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
 import { transferLeadershipBefore } from './leader-transfer.ts';
 import {
@@ -267,10 +268,10 @@ function waitIfRemovalUnsafe(o: Observed, m: ObservedMember): RuleVerdict | unde
   return wait('WaitingForConnections', message, { next: describePendingRemoval(o, m, 'the others are connected') });
 }
 
-/** Keeps a healthy voter while a patch restarts another one, or while admission keeps the role label from all others. */
+/** Keeps a healthy voter while a patch restarts another one, or while admission keeps all others out of the Service. */
 function waitForPatchedVoters(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const others = healthyVoters(o).filter((each) => each !== m);
-  const isNeeded = others.some(({ pod }) => pod?.changing) || others.every(({ pod }) => pod?.role === 'learner');
+  const isNeeded = others.some(({ pod }) => pod?.changing) || others.every((each) => lacksSelectedLabel(o, each));
   if (!isHealthy(m) || !isNeeded) return undefined;
   const next = describePendingRemoval(o, m, 'the others stay up, and get clients');
   return wait('WaitingForVoters', `The cluster still needs ${m.name}.`, { next });

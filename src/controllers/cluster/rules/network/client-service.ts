@@ -7,6 +7,7 @@ import { clusterName } from '../../assess/identity.ts';
 import { wantsLoadBalancer } from '../../assess/wanted.ts';
 import { clientServiceName } from '../../desired/names.ts';
 import { desiredClientService } from '../../desired/services.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { PodFacts } from '../../observed/pod.ts';
 
@@ -18,6 +19,10 @@ export const selectsServingLabel = (o: Observed): boolean =>
 
 export const hasStaleServingLabel = ({ deleting, inQuorum, serving }: PodFacts): boolean =>
   !deleting && inQuorum !== (serving === true);
+
+/** Whether the Pod lacks a label that the client Service selects: its role, or `serving` although its gate is open. */
+export const lacksSelectedLabel = (o: Observed, { pod }: ObservedMember): boolean =>
+  pod?.role === 'learner' || (pod?.inQuorum === true && pod.serving !== true && selectsServingLabel(o));
 
 /** Whether the selector is to require the label `serving`. Not before the Pods have it: the Service would be empty. */
 export const isToSelectServingLabel = (o: Observed): boolean =>

@@ -1,6 +1,8 @@
 // Copies the readiness gate of each Pod to a label, which the selector of a load balancer requires. A load balancer with
 // Pod targets can ignore readiness gates, but not the selector.
 import { wantsLoadBalancer, isPaused } from '../../assess/wanted.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { refusalOfStep } from '../../steps/refusals.ts';
 import { type Step, formatStepTargets } from '../../steps/step.ts';
 import { actIfAny, withIndependentSteps, type Rule } from '../shared/rule.ts';
 import { hasStaleServingLabel, selectsServingLabel } from './client-service.ts';
@@ -19,6 +21,13 @@ export const servingRule: Rule = {
     );
     const names = formatStepTargets(steps);
     const message = `The operator updates for the load balancer whether ${names} can get clients.`;
-    return withIndependentSteps(actIfAny('UpdatingPods', message, steps));
+    const act = withIndependentSteps(actIfAny('UpdatingPods', message, steps));
+    return act && steps.some((step) => keepsNewPodOut(o, step)) ? { ...act, lacks: ['serving labels'] } : act;
   },
 };
+
+/** Whether admission keeps the label also from a new Pod. A rollout would then leave the Service without members. */
+function keepsNewPodOut(o: Observed, step: Step): boolean {
+  const refusal = step.kind === 'SetServing' && step.isServing ? refusalOfStep(o, step) : undefined;
+  return refusal !== undefined && refusal.needsNewPod !== true && selectsServingLabel(o);
+}

@@ -10,7 +10,7 @@ import type { RetainedObject } from '../../observed/retained.ts';
 import { deleteMemberSteps } from '../../steps/member.ts';
 import { type Step, formatStepTargets } from '../../steps/step.ts';
 import { kubectl, clusterResourceRef } from '../shared/commands.ts';
-import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
+import { actIfAny, withIndependentSteps, stalled, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
 import { waitForOldCluster } from '../shared/terminating.ts';
 import {
   adoptableClaims,
@@ -204,7 +204,8 @@ function restorePodOwners(o: Observed): RuleVerdict | undefined {
     return [{ kind: 'AdoptPod', member: name, uid: pod.uid, metadata }];
   });
   const names = formatStepTargets(steps);
-  return actIfAny('Adopting', `The operator sets the missing owner reference of Pod ${names}.`, steps);
+  const message = `The operator sets the missing owner reference of Pod ${names}.`;
+  return withIndependentSteps(actIfAny('Adopting', message, steps));
 }
 
 /** Whether the PVC is being deleted, and no Pod protects it. */

@@ -140,6 +140,7 @@ export const needs = {
   'known alarms': 'etcd has raised no alarm that this operator does not know',
   storage: 'volumes have their size',
   budget: 'the PodDisruptionBudget selects the voters, and keeps a quorum of them',
+  'serving labels': 'new Pods can get the label that a load balancer selects',
   'one membership list': 'all members answer the same membership list',
   'no defragmentation': 'no member defragments its database',
   'own members': 'the operator created all members',

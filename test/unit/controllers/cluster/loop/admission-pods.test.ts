@@ -100,6 +100,17 @@ describe.each(policies)('a policy that %s', (_, policy) => {
   });
 });
 
+describe.each(hostile)('behind a load balancer, a policy that %s', (_, policy) => {
+  test('lets a rollout withdraw and restart one member at a time', async () => {
+    const run = await UnderPolicy.create(policy, { service: { type: 'LoadBalancer', propagationDelay: '0s' } });
+    await editSpec(run.env, { pod: { priorityClassName: 'high' } });
+    await run.passes(60);
+    expect(run.mostRestarting).toBe(1);
+    const served = (await run.pods()).filter((pod) => pod.isReady && pod.labels[labels.serving] === 'true');
+    expect(served.length).toBeGreaterThanOrEqual(policies.some(([, each]) => each === policy) ? 3 : 2);
+  });
+});
+
 test('a growth from one member restarts no voter while there are two', async () => {
   const run = await UnderPolicy.create(changesEachImage, { size: 1 });
   await run.env.resize(3);

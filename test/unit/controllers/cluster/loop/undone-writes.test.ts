@@ -41,7 +41,7 @@ async function expectTold(env: TestEnv): Promise<void> {
   const { status } = await env.cluster();
   const degraded = status?.conditions?.find((c) => c.type === 'Degraded');
   expect(degraded).toMatchObject({ status: 'True', reason: 'Undone' });
-  expect(degraded?.message).toContain('shop-client');
+  expect(degraded?.message).toContain('spec.type of Service shop-client');
 }
 
 const type = (type: string) => ({ metadata: {}, spec: { type } });

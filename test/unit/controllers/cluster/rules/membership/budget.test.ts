@@ -1,4 +1,5 @@
 // The PodDisruptionBudget follows the existing voters.
+import { expect, test } from '@jest/globals';
 import { budgetRule } from '../../../../../../src/controllers/cluster/rules/membership/budget.rule.ts';
 import {
   added,
@@ -82,4 +83,16 @@ testRuleTable(budgetRule, {
   'without a membership list the budget stays': {
     given: observed(withoutQuorum, budgetOf(5)),
   },
+});
+
+test.each([
+  [{ unhealthyPodEvictionPolicy: 'AlwaysAllow' }, []],
+  [{ minAvailable: 3 }, []],
+  [{ minAvailable: 1 }, ['budget']],
+  [{ minAvailable: '50%' }, ['budget']],
+  [{ selector: {} }, ['budget']],
+])('while a budget keeps %j, the rules wait that need %j', (fields, lacks) => {
+  const o = observed();
+  const budget = { ...o.budget, spec: { ...o.budget?.spec, ...fields } };
+  expect(budgetRule.decide({ ...o, budget })).toMatchObject({ kind: 'act', lacks });
 });
