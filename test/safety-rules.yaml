@@ -21,6 +21,7 @@ test/unit/agent/snapshot/earlier-attempts.test.ts:
 test/unit/agent/restore/find-again.test.ts:
   - an EtcdSnapshot that came back never gets the data of another one with its name
 test/unit/agent/restore/find-snapshot.test.ts:
+  - no date puts a snapshot above a higher revision of its cluster without a word
   - the newest snapshot to restore is not one of a corrupt cluster
   - a lost cluster is not restored from an empty one with its name
   - an older snapshot does not replace the newest one that cannot be read
@@ -379,6 +380,7 @@ test/unit/controllers/cluster/rules/integrity/corrupt-members.test.ts:
   - 'with onCorruption: Report, no member is replaced'
   - without a majority, only a person says whose data is wrong
 test/unit/controllers/cluster/rules/storage/defragmentation.test.ts:
+  - a requested compaction leaves no gap in the continuous backup
   - a usage analysis yields to a defragmentation
   - a member leaves the client Service before it defragments, unless no other serves
   - no member is defragmented while it sends a snapshot
@@ -709,7 +711,14 @@ test/unit/controllers/cluster/report/history.test.ts:
   - an old note never says that the cluster is backed up
   - the history learns of a member with other data, and of its last good revision
   - a note with a future date does not say that the cluster is backed up
+test/unit/agent/history/summary.test.ts:
+  - no summary hides the late segments of a recorder that was replaced
+  - no summary hides the segments of a clock that went back
+  - a restore lists the hours that it replays, whatever a summary says
+  - a summary no longer counts after an earlier release has recorded
+  - retention deletes nothing by a summary alone
 test/unit/controllers/history/bases.test.ts:
+  - a need for a base that is dated in the future postpones none
   - a snapshot follows at once when a member had other data
   - the operator never deletes the base of the oldest moment
   - a base that is dated in the future postpones no other
@@ -950,6 +959,7 @@ test/unit/controllers/cluster/loop/last-recovery-target.test.ts:
   - a cluster that goes back to the moment of its start always skips revisions
   - a cluster that goes back to its origin gets no later writes of another cluster
 test/unit/controllers/cluster/loop/point-in-time-recovery.test.ts:
+  - a restore that will run is not reported as refused
   - the policy Snapshot restores nothing while a lost member still has a volume
   - after a takeover, the operator restores the old cluster only if a person asks
   - a new cluster with a moment and a short jump warns of watches that miss changes
@@ -1201,6 +1211,7 @@ test/unit/controllers/cluster/rules/storage/growth.test.ts:
 test/unit/controllers/cluster/steps/restore-pod-exit.test.ts:
   - no restore Pod with a process is deleted without a grace period
 test/unit/agent/replay/choose-wrong-clock.test.ts:
+  - a future date does not put a snapshot after another etcd cluster
   - a late completion time does not make a recorded snapshot of an earlier timeline the newest data
 test/unit/controllers/cluster/loop/stale-alarm.test.ts:
   - the stale alarm of one member does not make a restore of the newest data drop writes

@@ -4,14 +4,15 @@ import * as fc from 'fast-check';
 import { AgentError } from '../../../../src/agent/failure.ts';
 import { HistoryCatalog } from '../../../../src/agent/history/catalog.ts';
 import { SegmentChain } from '../../../../src/agent/history/chain.ts';
-import { inventoryOf } from '../../../../src/agent/history/inventory.ts';
+import { readHistoryEntries } from '../../../../src/agent/history/reader.ts';
 import { deletionGraceMs, RetentionManager } from '../../../../src/agent/history/record/retention-manager.ts';
+import type { RestorePlan } from '../../../../src/agent/history/restore-plan.ts';
 import type { ReplayOptions } from '../../../../src/agent/protocol/replay-task.ts';
 import { chooseRestore } from '../../../../src/agent/replay/choose.ts';
 import { confirmedChoice } from '../../../../src/agent/replay/confirmed-choice.ts';
 import { planFromBackup } from '../../../../src/agent/replay/from-backup.ts';
 import type { Store } from '../../../../src/stores/store.ts';
-import { atSecond, TimelineBuilder } from '../../../support/builders/histories.ts';
+import { atSecond, flattenBatches, TimelineBuilder } from '../../../support/builders/histories.ts';
 import { task } from '../../../support/builders/snapshot-task.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 import { withFaults } from '../../../support/fakes/store-faults.ts';
@@ -29,8 +30,13 @@ const catalogOf = (world: SimulatedBackup, store: Store = world.history.store) =
 const withoutHints = ({ history }: SimulatedBackup): Store =>
   new MemoryStore(new Map([...history.store.objects].filter(([name]) => !isHint(name))));
 
-/** All that decides the data of a restore, or its refusal. */
-async function choiceOf(catalog: HistoryCatalog, replay: ReplayOptions) {
+const sourceOf = ({ range, target }: RestorePlan) => ({
+  part: range.part,
+  end: target.target === 'Newest' ? range.runs.at(-1)?.end.hash : undefined,
+});
+
+/** All that decides the data of a restore, or its refusal. `replays`: also reads the segments. */
+async function choiceOf(catalog: HistoryCatalog, replay: ReplayOptions, replays = false) {
   try {
     const { choice } = await confirmedChoice(
       catalog,
@@ -38,9 +44,10 @@ async function choiceOf(catalog: HistoryCatalog, replay: ReplayOptions) {
       () => catalog.listAll(),
       (listing) => (replay.fromBackup ? planFromBackup(catalog, listing, replay) : chooseRestore(listing, replay)),
     );
-    const { range, target } = choice.restorePlan ?? {};
-    const end = target?.target === 'Newest' ? range?.runs.at(-1)?.end.hash : undefined;
-    return { base: choice.snapshot.manifestName, part: range?.part, end, warning: choice.warning };
+    const plan = choice.restorePlan;
+    if (replays && plan)
+      await flattenBatches(readHistoryEntries(catalog, { ...plan, after: plan.base.revision, identities: '' }));
+    return { base: choice.snapshot.manifestName, ...(plan && sourceOf(plan)), warning: choice.warning };
   } catch (error) {
     if (error instanceof AgentError) return { refusal: error.reason };
     throw error;
@@ -124,6 +131,7 @@ describe('in a random story', () => {
     const property = fc.asyncProperty(stories, picks, picks, async (steps, deleted, targets) => {
       const world = await worldOf(steps);
       await world.advanceMinutes(2, false);
+      const intact = withoutHints(world);
       const names = namesOf(world).filter((name) => !name.endsWith('_reopened'));
       for (const pick of deleted) world.history.store.objects.delete(names[pick % names.length] ?? '');
       const states = targets.flatMap((pick) => world.states[pick % world.states.length] ?? []);
@@ -138,7 +146,13 @@ describe('in a random story', () => {
       const full = withoutHints(world);
       for (const request of requests) {
         const choice = await choiceOf(catalogOf(world), request);
-        expect({ request, ...choice }).toEqual({ request, ...(await choiceOf(catalogOf(world, full), request)) });
+        const fromFull = await choiceOf(catalogOf(world, full), request);
+        // A gap in an hour that the restore does not replay can make the full list doubt a time.
+        const isSpared = request.target === 'Time' && fromFull.refusal !== undefined && choice.refusal === undefined;
+        const [actual, expected] = isSpared
+          ? [await choiceOf(catalogOf(world), request, true), await choiceOf(catalogOf(world, intact), request)]
+          : [choice, fromFull];
+        expect({ request, ...actual }).toEqual({ request, ...expected });
         restored += Number(choice.refusal === undefined);
       }
     });
@@ -229,7 +243,7 @@ test('a restore finds a segment that was deleted between its base and its target
 test('a history whose segments were deleted without its index is gone', async () => {
   const { world } = await summarizedBackup();
   for (const name of world.history.segments()) world.history.store.objects.delete(name);
-  expect(inventoryOf(await catalogOf(world).listAll())).toMatchObject([{ windows: [] }]);
+  expect((await catalogOf(world).listAll()).runs).toEqual([]);
 });
 
 test('retention deletes nothing before it has listed each hour', async () => {
