@@ -4,6 +4,7 @@ import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
+import { operationIdentityOf, requestTimeOf } from '../../crd/helpers/operation-note.ts';
 import { isRestoredObject } from '../../crd/helpers/origin.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { clientPort, peerPort } from '../../etcd/arguments.ts';
@@ -15,7 +16,7 @@ import { claimKind, podKind, type KubeObject, type Pod } from '../../kube/object
 import type { CAState } from '../../pki/authority.ts';
 import { splitPEMCertificates, parseCertificateBundle } from '../../pki/certificate.ts';
 import { caBundleOf } from '../../pki/secret-data.ts';
-import { parseTimeMs, type ClockReading } from '../../values/time.ts';
+import type { ClockReading } from '../../values/time.ts';
 import { readClock, type WallClock } from '../../kube/operator-clock.ts';
 import { objectKeyOf } from '../runtime/loop.ts';
 import type { UserScopes } from '../shared/cluster-users.ts';
@@ -230,7 +231,7 @@ const deletedLeaves = (
 const nameConflictMessage = (object: string): string =>
   `${object} has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.`;
 
-/** Reads when the newest open RotateCertificates operation of the cluster was created. */
+/** Reads when the newest open RotateCertificates operation of the cluster was asked for. */
 async function readRotationRequest(
   { kube, operations = new OpenOperations() }: CertificateSources,
   at: Required<Name>,
@@ -238,9 +239,9 @@ async function readRotationRequest(
 ): Promise<Pick<ObservedCertificates, 'rotationAskedAt'>> {
   const asked = (await operations.listForCluster(kube, at, true))
     .filter((operation) => operation.spec.type === 'RotateCertificates' && !isRestoredObject(operation))
-    .map(({ metadata }) => parseTimeMs(metadata?.creationTimestamp ?? ''))
-    // The clock of the API server can be ahead. A CA that is created now would count as older than the operation.
-    .filter((createdAt) => createdAt <= now);
+    .map((operation) => requestTimeOf(operationIdentityOf(operation)))
+    // Until its controller has dated it anew, a CA that is created now would count as older than the operation.
+    .filter((askedAt) => askedAt <= now);
   return asked.length === 0 ? {} : { rotationAskedAt: Math.max(...asked) };
 }
 

@@ -1,9 +1,10 @@
 // The progress of a RotateCertificates. The controller of certificates creates other CAs. Complete when members trust
 // no CA that is older than the operation: a certificate that somebody has copied then no longer works. Pure.
+import { operationIdentityOf, requestTimeOf } from '../../crd/helpers/operation-note.ts';
 import { isRotationReason } from '../../crd/helpers/rotation-notice.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import { isInFuture, parseTimeMs } from '../../values/time.ts';
+import { isInFuture } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, progressWithClusterPlan, type OperationProgress } from './progress.ts';
 
@@ -20,7 +21,7 @@ export function rotateCertificatesProgress(o: ObservedOperation, cluster: EtcdCl
 }
 
 function trustsOnlyNewCAs({ operation, trustingSince, now }: ObservedOperation): boolean {
-  const asked = parseTimeMs(operation.metadata?.creationTimestamp ?? '');
+  const asked = requestTimeOf(operationIdentityOf(operation));
   return trustingSince !== undefined && trustingSince >= asked && !isInFuture(trustingSince, now);
 }
 

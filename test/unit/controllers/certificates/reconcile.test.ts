@@ -3,10 +3,11 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { findTrustedCAs } from '../../../../src/controllers/cluster/observed/certificates.ts';
 import { observeCertificates } from '../../../../src/controllers/certificates/observe.ts';
 import { findTrustedCAs as certificatesInCluster } from '../../../../src/controllers/cluster/observed/certificates.ts';
-import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { etcdClusters, etcdOperations } from '../../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../../src/crd/labels.ts';
 import { claimKind, configMapKind, podKind, secretKind, type Secret } from '../../../../src/kube/objects.ts';
 import { certificateFacts, parseCertificateBundle } from '../../../../src/pki/certificate.ts';
+import { rfc3339 } from '../../../../src/values/time.ts';
 import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/certificates.ts';
 import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { at, TestEnv } from '../../../support/loop/loop.ts';
@@ -428,6 +429,20 @@ describe('with a wrong clock', () => {
       expect((await leafOf('client-ca'))?.digest).toBe(before?.digest);
     },
   );
+
+  test('a rotation that was asked for in the future counts from its acceptance', async () => {
+    await untilIdle();
+    const before = await leafOf('client-ca');
+    env.now += 45 * day;
+    await createOperation(env, 'now', { type: 'RotateCertificates' });
+    env.now -= 44 * day;
+    const accepted = { metadata: {}, status: { startTime: rfc3339(env.now) } };
+    await env.others.patch(etcdOperations, { ...at, name: 'now' }, accepted, 'status');
+    await untilIdle();
+    env.now += 3_600_000;
+    await untilIdle();
+    expect((await leafOf('client-ca'))?.digest).not.toBe(before?.digest);
+  });
 
   test('a CA expires only by both clocks', async () => {
     await untilIdle();
