@@ -1,5 +1,6 @@
 // Takes the base snapshots that a history needs, and deletes them when it no longer does. Any complete snapshot in the
 // same folder counts. Pure.
+import { isInHistoryFolder } from '../../agent/protocol/history-folder.ts';
 import { startTimeInName } from '../../agent/protocol/names.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
@@ -16,7 +17,6 @@ import {
   databaseGigabytes,
   hasKeysOfHistory,
   isBase,
-  isInHistoryFolder,
   isReplayTooLong,
   isUsableBaseSnapshot,
   snapshotTakenAt,

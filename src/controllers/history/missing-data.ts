@@ -1,11 +1,11 @@
 // Marks the EtcdSnapshots whose data the recorder no longer finds, as after a lifecycle rule of the bucket. Their own
 // controller reports that. Pure.
 // Danger avoided: a snapshot stays Ready, and only a restore shows that its data is gone.
+import { isInHistoryFolder } from '../../agent/protocol/history-folder.ts';
 import { snapshotID } from '../../agent/protocol/names.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';
 import { clockSkewToleranceMs, latestPastTime, parseTimeMs, rfc3339 } from '../../values/time.ts';
-import { isInHistoryFolder } from '../shared/bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import type { ObservedHistory } from './observed.ts';
 import { stateForCurrentSpec } from './recorder.ts';

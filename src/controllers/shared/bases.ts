@@ -1,12 +1,11 @@
 // Which EtcdSnapshots can be a base of the history of a cluster: a point-in-time recovery starts with one, and replays
 // the writes after it. Pure.
-import { clusterPrefix } from '../../agent/protocol/names.ts';
+import { isInHistoryFolder } from '../../agent/protocol/history-folder.ts';
 import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
 import { earlierClusterIDs } from '../../crd/helpers/recovery.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';
-import { isSameStore } from '../../crd/helpers/same-store.ts';
 import { durationMs } from '../../values/duration.ts';
 import { wholeQuantity } from '../../values/quantity.ts';
 import { isInFuture, parseTimeMs } from '../../values/time.ts';
@@ -39,18 +38,6 @@ export function hasKeysOfHistory(cluster: EtcdCluster, { spec }: EtcdSnapshot): 
   const own = spec.encryption?.recipients ?? [];
   const ofHistory = cluster.spec.backup?.encryption?.recipients ?? [];
   return own.length === 0 || (ofHistory.length > 0 && ofHistory.every((recipient) => own.includes(recipient)));
-}
-
-/** Where a snapshot is stored: its destination and its manifest. */
-type Location = NonNullable<NonNullable<EtcdSnapshot['status']>['location']>;
-
-/** Whether a snapshot is in the cluster's own backup store, under the same prefix as its history. */
-export function isInHistoryFolder({ metadata, spec }: EtcdCluster, { destination, manifest }: Location): boolean {
-  const { namespace = '', name = '' } = metadata ?? {};
-  const own = spec.backup?.destination;
-  return (
-    own !== undefined && isSameStore(own, destination) && manifest.startsWith(clusterPrefix(own, { namespace, name }))
-  );
 }
 
 /** When the snapshot began, in milliseconds since the epoch. It has all writes from before this time. */

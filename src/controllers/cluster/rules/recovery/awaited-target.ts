@@ -1,11 +1,11 @@
 // Whether a restore that has not found its recovery target only has to wait for the recorder. The store does not show
 // that to the agent. Pure.
 // Danger avoided: the status refuses the target, clients go on writing, and the next attempt replaces their data.
+import { isInHistoryFolder } from '../../../../agent/protocol/history-folder.ts';
 import { clusterPrefix } from '../../../../agent/protocol/names.ts';
 import type { HistoryNote } from '../../../../crd/helpers/history-note.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
-import { isInHistoryFolder } from '../../../shared/bases.ts';
 import { leaderOf, reachableAnswerOf } from '../../assess/members.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
