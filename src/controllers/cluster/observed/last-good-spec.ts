@@ -1,4 +1,5 @@
 // The last spec with which all members ran, from the status. Pure.
+import { withDefaults } from '../../../crd/defaults.ts';
 import type { EtcdCluster, EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { hash } from '../../../values/hash.ts';
 import type { Observed } from './observed.ts';
@@ -39,5 +40,8 @@ export function withLastSettings(cluster: EtcdCluster): EtcdCluster {
 export function withoutDeferredEdit(cluster: EtcdCluster): EtcdCluster {
   if (cluster.status?.deferredSpecHash === undefined) return cluster;
   const { deferredSpecHash, ...status } = cluster.status;
-  return deferredSpecHash === podSettingsHashOf(cluster.spec) ? withLastSettings(cluster) : { ...cluster, status };
+  const deferred = withLastSettings(cluster);
+  // A later observation can reuse this result as its read, so the last settings themselves are no other edit.
+  const unchanged = [deferredSpecHash, podSettingsHashOf(withDefaults(deferred.spec))];
+  return unchanged.includes(podSettingsHashOf(cluster.spec)) ? deferred : { ...cluster, status };
 }

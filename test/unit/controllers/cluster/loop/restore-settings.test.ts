@@ -101,6 +101,24 @@ describe('an edit that no member has run', () => {
     await until(env, async () => (await listAll(env, podKind)).filter(hasEdit).length === 3);
   });
 
+  test('reaches no new member if the operator reuses its read of the EtcdCluster', async () => {
+    const env = new TestEnv(settled);
+    await editSpec(env, { ...edit, ...paused });
+    await askForRestore(env);
+    await until(env, async () => (await statusOf(env))?.recoveries !== undefined);
+    const operator = new TestOperator(env, undefined, { hears: true });
+    for (let pass = 0; pass < 6; pass += 1) {
+      await operator.pass();
+    }
+    await env.hasChanged();
+    operator.memory.noteChange('prod/shop', undefined, podKind);
+    env.kube.used.clear();
+    await operator.pass();
+    expect(env.kube.used).not.toContain('get EtcdCluster');
+    await untilRestored(env);
+    expect((await listAll(env, podKind)).filter(hasEdit)).toEqual([]);
+  });
+
   test('reaches no new member, wherever the operator is stopped', async () => {
     const whole = new TestEnv(settled);
     await editSpec(whole, { ...edit, ...paused });
