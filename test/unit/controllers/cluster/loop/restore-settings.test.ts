@@ -110,6 +110,8 @@ describe('an edit that no member has run', () => {
     for (let pass = 0; pass < 6; pass += 1) {
       await operator.pass();
     }
+    // The status changes, and the operator goes on waiting.
+    env.others.remove(podKind, { ...at, name: old[0] ?? '' });
     await env.hasChanged();
     operator.memory.noteChange('prod/shop', undefined, podKind);
     env.kube.used.clear();
