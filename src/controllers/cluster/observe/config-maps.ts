@@ -17,15 +17,13 @@ export function configMapFacts(
   cluster: ClusterName,
   { configMaps }: LabelledObjects,
   clock: ClockReading,
-): Pick<Observed, 'certificates' | 'history' | 'authNotes' | 'mislabelled'> {
+): Pick<Observed, 'certificates' | 'history' | 'authNotes'> {
   const mine = configMaps.filter((each) => hasClusterUID(cluster)(each) || isOwned(cluster, each));
-  const mislabelled = mine.filter((each) => !hasClusterUID(cluster)(each)).map(({ metadata }) => metadata ?? {});
   const certificates = findTrustedCAs(cluster.name, mine);
   return withoutUndefined({
     certificates: certificates && withoutInvalidBundles(certificates, clock),
     history: parseHistoryNote(mine.find(({ metadata }) => metadata?.name === historyNoteName(cluster.name))),
     // A cluster that was deleted with cascade=orphan has left its notes, and they are still true.
     authNotes: findAuthNotes(cluster, configMaps),
-    mislabelled: mislabelled.length === 0 ? undefined : mislabelled.map(({ name = '', uid = '' }) => ({ name, uid })),
   });
 }

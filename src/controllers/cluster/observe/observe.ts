@@ -25,6 +25,7 @@ import {
 import { observeCheckLeftovers } from './check.ts';
 import { compareCompaction } from './compactions.ts';
 import { configMapFacts } from './config-maps.ts';
+import { mislabelledObjects } from './mislabelled.ts';
 import { compareData } from './comparison.ts';
 import type { EtcdReads } from './etcd-reads.ts';
 import { observeAuth, observeEtcd, withEmptyLogs, withMetrics } from './etcd.ts';
@@ -276,6 +277,7 @@ function buildObserved(
     membership: etcd.membership,
     foreign: foreignMembers(members, etcd.membership),
     ...configMapFacts(cluster, reads, readClock(clock)),
+    ...mislabelledObjects(cluster, reads),
     services: reads.services,
     taken: nameConflictsOf(cluster, reads, members),
     retained: retainedObjects(cluster, reads),

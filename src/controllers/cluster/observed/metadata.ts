@@ -34,3 +34,10 @@ export function filterByKey(all: Readonly<Record<string, string>> = {}, isPicked
 
 /** Sets `orphaned` if an object has no owner. The operator gives one to all objects except PVCs. */
 export const orphanFacts = (object: KubeObject): { orphaned?: true } => (hasNoOwner(object) ? { orphaned: true } : {});
+
+/** An object that the cluster owns, and whose label has another UID. */
+export interface MislabelledObject {
+  readonly on: 'ConfigMap' | 'Service' | 'PodDisruptionBudget';
+  readonly name: string;
+  readonly uid: string;
+}

@@ -18,6 +18,7 @@ import type { Certificates } from './certificates.ts';
 import type { StorageClassFacts } from './claim.ts';
 import type { Sample } from './degraded.ts';
 import type { LookupFacts } from './lookups.ts';
+import type { MislabelledObject } from './metadata.ts';
 import type { ObservedMember, PreparedMember } from './member.ts';
 import type { NetworkPolicyFacts } from './network-policy.ts';
 import type { NodeFacts } from './node.ts';
@@ -75,8 +76,7 @@ export interface Observed extends ClockReading {
   readonly networkPolicy?: NetworkPolicyFacts;
   /** Objects of others with names that the cluster needs. `object`: `Kind/name`. */
   readonly taken: readonly { readonly object: string; readonly owner: string }[];
-  /** ConfigMaps that the cluster owns, and whose label has another UID, as after a restore over them. */
-  readonly mislabelled?: readonly { readonly name: string; readonly uid: string }[];
+  readonly mislabelled?: readonly MislabelledObject[];
   /** PVCs and Pods that an earlier cluster with the same name left. */
   readonly retained: readonly RetainedObject[];
   /** The nodes of the members' Pods, by name. Empty where the operator is not allowed to read Nodes. */

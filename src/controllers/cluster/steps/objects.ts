@@ -15,6 +15,7 @@ import { clusterName } from '../assess/identity.ts';
 import { desiredMemberService } from '../desired/services.ts';
 import { patchOf, type RemovedFields } from '../desired/user-fields.ts';
 import type { ObservedMember } from '../observed/member.ts';
+import type { MislabelledObject } from '../observed/metadata.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isActRefused } from '../observed/refusals.ts';
 import { namespacedName, formatKeyValues, withUID, type StepDefinitions, createOrApply } from './definition.ts';
@@ -141,8 +142,8 @@ export interface MetadataStep {
   readonly without: RemovedFields;
 }
 
-/** The step that puts labels of the operator back on a ConfigMap. */
-export interface RestoreLabelsStep extends Pick<MetadataStep, 'name' | 'uid'> {
+/** The step that puts labels of the operator back on an object. */
+export interface RestoreLabelsStep extends MislabelledObject {
   readonly kind: 'RestoreLabels';
   readonly labels: Readonly<Record<string, string>>;
 }
@@ -161,6 +162,12 @@ const targetResourceKinds: Readonly<Record<Exclude<MetadataStep['on'], 'Pod'>, K
   Budget: disruptionBudgetKind,
 };
 
+const mislabelledKinds: Readonly<Record<MislabelledObject['on'], Kind<KubeObject>>> = {
+  ConfigMap: configMapKind,
+  Service: serviceKind,
+  PodDisruptionBudget: disruptionBudgetKind,
+};
+
 /** Patches the metadata of the object with this UID. `member`: its name. */
 export function patchTarget(kube: Kube, o: Observed, target: MemberPodRef & Pick<MetadataStep, 'on'>, patch: Patch) {
   const { on, member, uid } = target;
@@ -171,9 +178,9 @@ export function patchTarget(kube: Kube, o: Observed, target: MemberPodRef & Pick
 /** How to execute and describe the step that updates labels and annotations. */
 export const metadataSteps: StepDefinitions<MetadataStep | RestoreLabelsStep> = {
   RestoreLabels: {
-    execute: ({ kube }, o, { name, uid, labels }) =>
-      kube.patch(configMapKind, namespacedName(o, name), { metadata: { uid, labels } }),
-    describe: ({ uid, labels }) => `sets on the ConfigMap with UID ${uid}${formatKeyValues(labels)}`,
+    execute: ({ kube }, o, { on, name, uid, labels }) =>
+      kube.patch(mislabelledKinds[on], namespacedName(o, name), { metadata: { uid, labels } }),
+    describe: ({ on, uid, labels }) => `sets on the ${on} with UID ${uid}${formatKeyValues(labels)}`,
     target: ({ name }) => name,
   },
   ApplyMetadata: {

@@ -63,7 +63,7 @@ function reconcileTicketAndBudgetMetadata(o: Observed) {
     ),
     ...applyMetadataSteps({ on: 'Budget', name, live: budgetMetadataOf(o), fields }),
   ];
-  return updateMetadata('LabelingObjects', 'ConfigMaps and the PodDisruptionBudget', steps);
+  return updateMetadata('LabelingObjects', 'ConfigMaps, Services or the PodDisruptionBudget', steps);
 }
 
 /** The members whose metadata follows the spec: those without a removal note. */

@@ -1,0 +1,22 @@
+// Objects that the cluster owns, and whose label has another UID, as after a backup tool has restored over them. Pure.
+// Danger avoided: the operator overlooks its own object, and tries for ever to create it.
+import type { KubeObject } from '../../../kube/objects.ts';
+import type { ClusterName } from '../desired/names.ts';
+import type { MislabelledObject } from '../observed/metadata.ts';
+import type { Observed } from '../observed/observed.ts';
+import { hasClusterUID, isOwned } from './join.ts';
+import type { LabelledObjects } from './kube.ts';
+
+/** The Pods and PVCs of members have `unlabelled` instead. */
+export function mislabelledObjects(cluster: ClusterName, reads: LabelledObjects): Pick<Observed, 'mislabelled'> {
+  const among = (on: MislabelledObject['on'], objects: readonly KubeObject[]): MislabelledObject[] =>
+    objects
+      .filter((each) => isOwned(cluster, each) && !hasClusterUID(cluster)(each))
+      .map(({ metadata }) => ({ on, name: metadata?.name ?? '', uid: metadata?.uid ?? '' }));
+  const mislabelled = [
+    ...among('ConfigMap', reads.configMaps),
+    ...among('Service', reads.services),
+    ...among('PodDisruptionBudget', reads.budget === undefined ? [] : [reads.budget]),
+  ];
+  return mislabelled.length === 0 ? {} : { mislabelled };
+}
