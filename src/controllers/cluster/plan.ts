@@ -69,7 +69,9 @@ export function planWith(rules: readonly StagedRule[], o: Observed): Plan {
   const { due, postponed, held, retry } = evaluate(rules, o);
   const chosen = due?.isQuiet === false ? due : chooseAfterRefusal(o, postponed);
   if (chosen === undefined) return withQuietAct(planWithoutAct(o, held), retry ?? due?.act);
-  const plan = { ...chosen.act, held: chosen.held };
+  // A refused act can stay the plan for long, and must not hide what else a person has to do.
+  const laterStalls = held.slice(chosen.held.length).filter(({ kind }) => kind === 'stalled');
+  const plan = { ...chosen.act, held: [...chosen.held, ...laterStalls] };
   return isActRefused(o) && plan.lacks !== 'everything' ? withQuietAct(plan, retry ?? quietActBeside(rules, o)) : plan;
 }
 
