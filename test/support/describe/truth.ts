@@ -130,7 +130,7 @@ function expectedReport(truth: ActualState, status: EtcdClusterStatus): Reported
   if (isUnknowable(truth, why)) return { available: 'Unknown', failuresTolerated: undefined, degraded: true };
   const failuresTolerated = Math.max(0, serving - quorumSize(voters));
   if (!hasQuorum) return { available: 'False', failuresTolerated: 0, degraded: true };
-  const isStuck = voters < (status.wantedSize ?? 0) && isConditionTrue(status, 'Stalled');
+  const isStuck = voters < (status.wantedSize ?? 0) && reportsNoProgress(status);
   const available = isOpenToClients(truth, status, why) ? 'True' : 'False';
   return {
     available,
@@ -153,3 +153,7 @@ const stopsWrites = ({ alarms = [] }: EtcdClusterStatus): boolean =>
 /** Whether the operator cannot know if the cluster is available, because it reaches no serving member. */
 const isUnknowable = ({ hasQuorum, serving }: ActualState, why: string): boolean =>
   serving === 0 && (hasQuorum || why === 'Unreachable');
+
+/** The fakes do not know for how long a learner has made no progress, so the status decides that. */
+const reportsNoProgress = (status: EtcdClusterStatus): boolean =>
+  isConditionTrue(status, 'Stalled') || findCondition(status, 'Degraded')?.reason === 'TooFewVoters';

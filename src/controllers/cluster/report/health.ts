@@ -3,6 +3,7 @@ import type { ConditionState } from '../../../crd/conditions.ts';
 import { healthOfWait, pendingHealthOf, type Health } from '../../../crd/health.ts';
 import { formatList } from '../../../values/sentence.ts';
 import { parseTimeMs } from '../../../values/time.ts';
+import { diagnose } from '../assess/diagnosis/diagnose.ts';
 import { healthyVoters, voterCount } from '../assess/members.ts';
 import { hasRoutedMember, hasUnreadyVoter } from '../assess/membership/unready.ts';
 import { areAllReplicating, isStandbyCluster } from '../assess/standby/standby.ts';
@@ -43,11 +44,23 @@ export function hasWantedMembers(o: Observed): boolean {
   return areAllHealthy && hasRoutedMember(o) && !hasUnreadyVoter(o);
 }
 
-/** Whether the cluster has fewer voters than its size, and gets no more without a person. */
+/** Whether the cluster has fewer voters than its size, and is not about to get more. */
 export const isStuckWithFewerVoters = (o: Observed, plan: Plan): boolean =>
   o.membership.known &&
   voterCount(o) < wantedSize(o) &&
-  (['stalled', 'overdue'].includes(clusterHealthOf(o, plan)) || plan.held.some(({ kind }) => kind === 'stalled'));
+  (['stalled', 'overdue'].includes(clusterHealthOf(o, plan)) ||
+    plan.held.some(({ kind }) => kind === 'stalled') ||
+    hasStuckLearner(o));
+
+/** Much longer than a learner needs to join, or to show progress. */
+const stuckLearnerMs = 120_000;
+
+/** The operator replaces such a learner in time, and each new one can fail in the same way. So that never stalls. */
+const hasStuckLearner = (o: Observed): boolean =>
+  o.members.some((m) => {
+    const { replacement } = diagnose(o, m);
+    return replacement.state === 'stuck' && replacement.forMs >= stuckLearnerMs;
+  });
 
 /** Lists the names of all these members for a message, without shortening the list. */
 export const formatAllNames = (members: readonly ObservedMember[]): string =>
