@@ -1,5 +1,9 @@
 # Safety rules, below the file of tests that fails without them. Those that simulated clusters prove are in test/simulation/mutants.
 # To add one: remove its condition from the code, see the file fail, and write a line. See docs/proofs.md.
+test/simulation/hostile/search.test.ts:
+  - Services and the budget get their labels back, also without a quorum or a Pod
+  - a refused act hides no stall of a later rule
+  - a cluster whose learners fail one after another is Degraded
 test/unit/controllers/agent-pod/settings.test.ts:
   - no Service sends clients to a Pod beside the members
   - a restore binds its volume only where the member can run

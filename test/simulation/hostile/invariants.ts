@@ -1,6 +1,6 @@
 // What the operator promises whatever the cause is, judged by the true state. An invariant answers what is wrong now,
 // and says for how long that is allowed.
-import { labels } from '../../../src/crd/labels.ts';
+import { inQuorumGate, labels } from '../../../src/crd/labels.ts';
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import type { KubeObject } from '../../../src/kube/objects.ts';
 import type { Combination } from './combinations.ts';
@@ -44,6 +44,8 @@ export type PromiseName = keyof typeof promises;
 /** The world, and the status that the operator has written for it. */
 export interface Moment extends Truth {
   readonly c: Combination;
+  /** Milliseconds since the epoch. */
+  readonly time: number;
   readonly spec: EtcdClusterSpec;
   readonly status: Partial<EtcdClusterStatus>;
   /** The members that have the symptom. */
@@ -114,7 +116,10 @@ const truthfulStatus: readonly StateInvariant[] = [
     check(now) {
       const culprit = culpritOf(now.c);
       const held = now.affected.filter((m) => m.isVoter && m.isInQuorum && !m.isReady && isHeldBy(m, culprit));
-      return !textOf(now).includes(culprit ?? '') && incarnations(held);
+      // The operator's own gate can hold it back as well.
+      const isNamed = (m: MemberTruth) =>
+        [culprit, inQuorumGate].some((name = '') => isHeldBy(m, name) && textOf(now).includes(name));
+      return incarnations(held.filter((m) => !isNamed(m)));
     },
   },
   {
@@ -127,10 +132,17 @@ const truthfulStatus: readonly StateInvariant[] = [
 
 function isHeldBy({ pod }: MemberTruth, culprit: string | undefined): boolean {
   const { containerStatuses = [], initContainerStatuses = [], conditions = [] } = { ...pod.status };
+  const gates = (pod.spec?.readinessGates ?? []).map(({ conditionType }) => conditionType);
   return (
     [...containerStatuses, ...initContainerStatuses].some(({ name, ready }) => name === culprit && !ready) ||
-    conditions.some(({ type, status }) => type === culprit && status === 'False')
+    (gates.includes(culprit ?? '') && !conditions.some(({ type, status }) => type === culprit && status === 'True'))
   );
+}
+
+/** A foreign readiness gate is how a Pod waits for a load balancer. Like each wait for the platform, it has five minutes. */
+function awaitsPlatform({ c, time }: Moment, { pod }: MemberTruth): boolean {
+  const startedAt = pod.status?.containerStatuses?.[0]?.state?.running?.startedAt ?? '';
+  return c.symptom === 'gateClosed' && time - Date.parse(startedAt) < minutes(5);
 }
 
 /** The voters that get no clients because of a setting that the spec no longer has, and can restart without harm. */
@@ -145,6 +157,7 @@ function awaitingCorrection(now: Moment): readonly MemberTruth[] {
       now.affected.includes(m) &&
       hasBadSetting(now.c, m.settings) &&
       !hasBadSetting(now.c, settingsOfSpec(now.spec)) &&
+      !awaitsPlatform(now, m) &&
       !endsQuorum(m),
   );
 }
@@ -193,7 +206,8 @@ const stalls: readonly StateInvariant[] = [
   {
     promise: promises.stall,
     allowedMs: minutes(2),
-    check: (now) => !advisesRevert(now) && names(failingCanaries(now).filter(hasStarted)),
+    check: (now) =>
+      !advisesRevert(now) && names(failingCanaries(now).filter((m) => hasStarted(m) && !awaitsPlatform(now, m))),
   },
   {
     promise: promises.platformStall,
@@ -333,7 +347,7 @@ export const stopInvariants: readonly StopInvariant[] = [
       member.isVoter &&
       before.unroutedMs(member.name) < 30_000 &&
       before.clusterID === before.firstClusterID &&
-      (before.policy === 'refusesPods' ||
+      ((before.policy === 'refusesPods' && before.members.every(({ isVoter }) => isVoter)) ||
         (before.c.symptom === 'containerNotCreated' && before.c.cause === 'allMembers' && before.affected.length > 0)),
   },
 ];

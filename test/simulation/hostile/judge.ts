@@ -64,6 +64,7 @@ export class Judge {
     return {
       ...truth,
       c,
+      time: env.now,
       spec,
       status: this.#distort(status),
       affected: truth.members.filter(({ pod }) => world.isAffected(pod)),

@@ -17,7 +17,7 @@ export interface Mutation {
   readonly status?: (status: Partial<EtcdClusterStatus>) => Partial<EtcdClusterStatus>;
   /** Whether the operator leaves out a write, such as `delete Pod`. */
   readonly skips?: (write: string, now: Moment) => boolean;
-  /** What the operator does after each reconcile. */
+  /** What the operator does after each reconcile, in the first steps. */
   readonly acts?: (now: Moment, env: TestEnv, write: WriteInterceptor) => Promise<unknown>;
 }
 
@@ -31,6 +31,7 @@ const minutes = (count: number): number => count * 60_000;
 const patienceMs = minutes(6.5);
 /** How long a cluster can need with slow Pods, if it makes progress all the time. */
 const maxPhaseMs = minutes(40);
+const actingSteps = 15;
 /** How long the user lets a status stand before acting on it. Longer than the times that rules allow a report. */
 const reactionMs = minutes(2.5);
 
@@ -147,7 +148,7 @@ class Run {
       await this.#operator.pass();
       if (this.#operator.nextMs !== 0) break;
     }
-    await this.#mutation.acts?.(await this.#judge.look(), env, (write, go) => this.#judge.judgeWrite(write, go));
+    if (this.#steps < actingSteps) await this.#mutation.acts?.(await this.#judge.look(), env, this.#write);
     const now = await this.#judge.judgeState();
     await this.#disturb(now);
     return now;
@@ -204,8 +205,9 @@ const serves = ({ c, members }: Moment): boolean =>
 const isHealthy = (now: Moment): boolean => serves(now) && isTrue(now, 'Ready');
 
 /** The first violation with what has led to it, and the command that runs the combination alone. */
-export function formatFailure(c: Combination, { violations, timeline }: Outcome): string {
-  const end = violations[0]?.at ?? 0;
+export function formatFailure(c: Combination, { violations, timeline }: Outcome): string | undefined {
+  const end = violations[0]?.at;
+  if (end === undefined) return undefined;
   return [
     ...violations.map(({ promise, detail }) => `Violated: ${promise}: ${detail}`),
     ...timeline.slice(Math.max(0, end - 15), end),

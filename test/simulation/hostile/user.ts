@@ -1,9 +1,18 @@
 // The user, who does what the status says: a table from reason to edit.
+import { labels } from '../../../src/crd/labels.ts';
 import type { Reason } from '../../../src/crd/reasons.ts';
 import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
-import { podKind } from '../../../src/kube/objects.ts';
-import { editSpec, listAll } from '../../support/loop/lifecycle.ts';
-import { at } from '../../support/loop/loop.ts';
+import {
+  claimKind,
+  configMapKind,
+  podKind,
+  serviceKind,
+  type Kind,
+  type KubeObject,
+} from '../../../src/kube/objects.ts';
+import { createCluster, deleteCluster, editSpec, listAll } from '../../support/loop/lifecycle.ts';
+import { at, type TestEnv } from '../../support/loop/loop.ts';
+import { createOperation } from '../../support/loop/operations.ts';
 import type { World } from './world.ts';
 
 const edits = {
@@ -11,11 +20,12 @@ const edits = {
   'makes the old setting work again': async (world: World) => world.repairPlatform(),
   'resumes the rollout': ({ env }: World) => editSpec(env, { rollout: { paused: false } }),
   'opens the window': ({ env }: World) => editSpec(env, { maintenance: null }),
+  'ignores the old PVCs': ({ env }: World) => editSpec(env, { bootstrap: { retainedClaims: 'Ignore' } }),
   'exempts the cluster from the policy': async (world: World) => world.endPolicy(),
 };
 
 type NamedEdit = keyof typeof edits;
-export type Edit = NamedEdit | `deletes the Pod ${string}`;
+export type Edit = NamedEdit | `runs ${string}`;
 
 const corrects: readonly NamedEdit[] = ['removes the cause'];
 /** An action that says where to look leads the user to the cause, also if it cannot name it. */
@@ -27,11 +37,14 @@ const editsByReason: Partial<Record<Reason, readonly NamedEdit[]>> = {
   NewMemberStuck: corrects,
   MemberCrashed: investigates,
   MemberDown: investigates,
+  MemberNotReady: investigates,
   QuorumLost: investigates,
   Unreachable: investigates,
   WaitingForConnections: investigates,
+  WaitingForLearner: investigates,
   WaitingForMembers: investigates,
   WaitingForStart: investigates,
+  RetainedPVCs: ['ignores the old PVCs'],
   RolloutPaused: ['resumes the rollout'],
   WaitingForWindow: ['opens the window'],
 };
@@ -48,15 +61,33 @@ export function editsAskedBy({ plan, conditions }: Partial<EtcdClusterStatus>): 
   return quotesRefusal ? [...asked, 'exempts the cluster from the policy'] : asked;
 }
 
+/** The commands of an action that change something, whatever its reason is. */
 const commandsIn = (action: string): readonly Edit[] =>
-  [...action.matchAll(/`kubectl -n \S+ delete pod ([\w-]+)`/g)].map(
-    ([, pod = '']) => `deletes the Pod ${pod}` as const,
+  [...action.matchAll(/`([^`]*kubectl -n \S+ (?:delete|create) [^`]*)`/g)].map(
+    ([, command = '']) => `runs ${command}` as const,
   );
 
 export async function make(edit: Edit, world: World): Promise<void> {
   const named = Object.entries(edits).find(([name]) => name === edit)?.[1];
-  if (named !== undefined) return named(world);
-  const name = edit.replace('deletes the Pod ', '');
-  if ((await listAll(world.env, podKind)).some(({ metadata }) => metadata?.name === name))
-    world.env.others.deleteBy(podKind, { ...at, name }, 'Background');
+  return named === undefined ? run(edit, world.env) : named(world);
+}
+
+async function run(command: string, env: TestEnv): Promise<void> {
+  const operation = /echo '(.*)' \| kubectl/.exec(command)?.[1];
+  if (operation !== undefined) return createOperation(env, `at-${String(env.now)}`, JSON.parse(operation).spec);
+  const pod = / delete pod ([\w-]+)$/.exec(command)?.[1];
+  if (pod !== undefined) return env.others.deleteBy(podKind, { ...at, name: pod }, 'Background');
+  const leftovers = / delete pods,services,configmaps,pvc -l '.* in \((.*)\)'$/.exec(command)?.[1];
+  if (leftovers !== undefined) return deleteObjectsOf(leftovers.split(','), env);
+  if (!command.includes(' delete etcdclusters')) throw new Error(`the user does not know this command: ${command}`);
+  const { spec } = await env.cluster();
+  await deleteCluster(env, 'Background');
+  await createCluster(env, spec);
+}
+
+async function deleteObjectsOf(members: readonly string[], env: TestEnv): Promise<void> {
+  const kinds: readonly Kind<KubeObject>[] = [podKind, serviceKind, configMapKind, claimKind];
+  for (const kind of kinds)
+    for (const { metadata: { name = '', labels: own = {} } = {} } of await listAll(env, kind))
+      if (members.includes(own[labels.member] ?? '')) env.others.deleteBy(kind, { ...at, name }, 'Background');
 }

@@ -1,0 +1,35 @@
+// The promises that hold whatever the cause is, in combinations of hostile surroundings.
+// HOSTILE=VALUE,VALUE,… runs one combination, and prints its timeline. HOSTILE_SEEDS=2,3 runs other combinations.
+import { expect, test } from '@jest/globals';
+import { sampleOf, sampleOneIn } from '../../support/sampling.ts';
+import { coveringArray, nameOf, parseCombination, simpleCombinations, type Combination } from './combinations.ts';
+import { formatFailure, runCombination } from './run.ts';
+
+const { HOSTILE: only, HOSTILE_SEEDS: seeds } = process.env;
+
+/** Combinations that have shown a fault which no other test shows. Each sample has them. */
+const regressions = [
+  // The budget gets its labels back without a quorum.
+  'neverConnects,allMembers,oldLabels',
+  // So does the Service of a member that has no other object.
+  'memory,creation,refusesPods,oldLabels',
+  // A refused act hides no stall.
+  'containerNotCreated,replacement,refusesPods,duringActivity',
+  // Learners that fail one after another make the cluster Degraded.
+  'cannotDial,allMembers,restore',
+];
+
+function chosenCombinations(): readonly Combination[] {
+  if (only !== undefined) return [parseCombination(only)];
+  if (seeds !== undefined) return seeds.split(',').map(Number).flatMap(coveringArray);
+  return [
+    ...regressions.map(parseCombination),
+    ...sampleOf([...coveringArray(1), ...sampleOneIn(5, simpleCombinations)]),
+  ];
+}
+
+test.each(chosenCombinations().map((c) => [nameOf(c), c] as const))('%s', async (_, c) => {
+  const outcome = await runCombination(c);
+  if (only !== undefined) process.stdout.write(`${outcome.timeline.join('\n')}\n`);
+  expect(formatFailure(c, outcome)).toBeUndefined();
+});
