@@ -1,6 +1,6 @@
 // A settled cluster under an admission policy that arrives after its Pods.
 import { expect } from '@jest/globals';
-import { podKind } from '../../../src/kube/objects.ts';
+import { podKind, type Pod } from '../../../src/kube/objects.ts';
 import type { SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import type { AdmissionPolicy } from '../fakes/admission.ts';
 import { createSettled, listAll } from './lifecycle.ts';
@@ -57,15 +57,17 @@ export class UnderPolicy {
   }
 
   async pods() {
-    return (await listAll(this.env, podKind)).map(({ metadata, spec, status }) => ({
-      name: metadata?.name ?? '',
-      uid: metadata?.uid ?? '',
-      labels: metadata?.labels ?? {},
-      role: metadata?.labels?.['etcdoperator.dev/role'],
-      image: spec?.containers[0]?.image ?? '',
-      isDeleted: metadata?.deletionTimestamp !== undefined,
-      isRunning: status?.containerStatuses?.[0]?.state?.running !== undefined,
-      isReady: status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true,
-    }));
+    return (await listAll(this.env, podKind)).map((pod) => ({ ...metadataOf(pod), ...stateOf(pod) }));
   }
 }
+
+function metadataOf({ metadata = {} }: Pod) {
+  const { name = '', uid = '', labels = {}, deletionTimestamp } = metadata;
+  return { name, uid, labels, role: labels['etcdoperator.dev/role'], isDeleted: deletionTimestamp !== undefined };
+}
+
+const stateOf = ({ spec, status = {} }: Pod) => ({
+  image: spec?.containers[0]?.image ?? '',
+  isRunning: status.containerStatuses?.[0]?.state?.running !== undefined,
+  isReady: status.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true,
+});

@@ -61,11 +61,16 @@ const stepsOf = (refused: readonly RefusedStep[]): readonly Step[] => refused.ma
 const withSteps = (act: Act, [first, ...rest]: readonly Step[]): Act | undefined =>
   first && { ...act, steps: [first, ...rest] };
 
+const describeOthers = (others: readonly RefusedStep[]): string =>
+  others.length === 0 ? '' : ` Also affected: ${formatStepTargets(stepsOf(others))}.`;
+
+const unmetNeedsOf = ({ lacks, isIndependent }: Act): Held['lacks'] =>
+  lacks ?? (isIndependent === true ? [] : ['no refusal']);
+
 /** A warning if nothing needs the steps. Otherwise a wait, and after a minute a stall. */
 function waitForAdmission(o: Observed, act: Act, { step, refusal }: RefusedStep, others: readonly RefusedStep[]): Held {
-  const also = others.length === 0 ? '' : ` Also affected: ${formatStepTargets(stepsOf(others))}.`;
-  const message = `${withFullStop(refusal.message)}${also}`;
-  const { lacks = act.isIndependent === true ? [] : (['no refusal'] as const) } = act;
+  const message = `${withFullStop(refusal.message)}${describeOthers(others)}`;
+  const lacks = unmetNeedsOf(act);
   const exempt = 'Exempt the object from the admission policy, or make the spec agree with the policy.';
   const action = refusal.needsNewPod === true ? 'Nothing: the member gets a new Pod in a rollout.' : exempt;
   if (lacks.length === 0 && !(isBlockedPatch(refusal) && isUrgentPatch(o, step)))

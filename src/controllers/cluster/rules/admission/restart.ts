@@ -20,6 +20,7 @@ import { isOptionalPatch, refusalOfStep } from '../../steps/refusals.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 import { mayRestartNow } from '../membership/withdrawal.ts';
 import { selectsServingLabel } from '../network/client-service.ts';
+import { disruptedPodNames } from '../membership/restart.ts';
 import { actIfAny, withLowPriority, type Act } from '../shared/rule.ts';
 
 /** Whether the patch decides if the member gets clients, or counts in the budget. Such a patch waits for no window. */
@@ -73,10 +74,14 @@ const pauseForSameMemberMs = 300_000;
 function canRestart(o: Observed, m: ObservedMember): boolean {
   if (isPaused(o)) return false;
   if (isLearner(m)) return true;
-  const last = o.refusals?.restart;
-  const pauseMs = last?.step?.endsWith(` ${m.name}`) === true ? pauseForSameMemberMs : pauseBetweenMembersMs;
-  if (last !== undefined && o.now - last.at < pauseMs) return false;
+  if (isTooSoon(o, m)) return false;
   return (!m.answer.reachable && m.pod !== undefined && !hasProcess(diagnose(o, m).server)) || isSpare(o, m);
+}
+
+function isTooSoon({ now, refusals }: Observed, m: ObservedMember): boolean {
+  const last = refusals?.restart;
+  if (last === undefined) return false;
+  return now - last.at < (last.step?.endsWith(` ${m.name}`) === true ? pauseForSameMemberMs : pauseBetweenMembersMs);
 }
 
 /** Whether all other voters work and stay, and are a connected quorum that serves the clients of this one. */
@@ -88,7 +93,7 @@ function isSpare(o: Observed, m: ObservedMember): boolean {
     failuresTolerated(voterCount(o), others.length + 1) >= 1 &&
     others.every((other) => isSteady(o, other)) &&
     disconnectedWithout(o, m).length === 0 &&
-    Object.keys(o.budget?.status?.disruptedPods ?? {}).length === 0 &&
+    disruptedPodNames(o).length === 0 &&
     health.state !== 'defragmenting' &&
     (!hasClients || doesAnotherServe(o, m))
   );
