@@ -1279,3 +1279,5 @@ test/unit/controllers/cluster/loop/shrink.test.ts:
   - no member gets a smaller volume unless its quota is twice the database file
 test/simulation/year/year.test.ts:
   - after a clock went back, the date of a base expires no writes
+test/unit/controllers/cluster/rules/recovery/newest.test.ts:
+  - a restore to the newest point takes the volumes of members that are only slow

@@ -70,10 +70,10 @@ const isShuttingDown = (o: Observed): boolean =>
 const deletingCondition = conditionOf('False', 'Deleting', 'The cluster is being deleted.');
 
 /**
- * The reasons of Available=False that do not mark the end of writes. Open connections outlast the readiness of a Pod, a
- * full database accepts deletions, and the last two clusters have not served yet.
+ * The reasons of Available=False that do not mark the end of writes. Open connections outlast the readiness of a Pod,
+ * slow members can commit, a full database accepts deletions, and the last two clusters have not served yet.
  */
-const reasonsWithoutStop = ['NoReadyMember', 'NoSpace', 'NotBootstrapped', 'Standby'];
+const reasonsWithoutStop = ['NoReadyMember', 'MembersSlow', 'NoSpace', 'NotBootstrapped', 'Standby'];
 
 const stopsWrites = (available: ConditionState | undefined): boolean =>
   available?.status === 'False' && !reasonsWithoutStop.includes(available.reason);

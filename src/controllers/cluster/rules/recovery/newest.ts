@@ -48,7 +48,9 @@ export const isRestoreToOwnNewest = (o: Observed, { bootstrap }: RestoreStatus, 
  * do. With the alarm CORRUPT, etcd accepts none.
  */
 export function possiblyAcceptsWrites(o: Observed): boolean {
-  const hasQuorum = o.membership.known || availableConditionOf(o.cluster.status)?.status === 'Unknown';
+  const { status, reason } = availableConditionOf(o.cluster.status) ?? {};
+  // Members that answer the operator too late can still commit.
+  const hasQuorum = o.membership.known || status === 'Unknown' || reason === 'MembersSlow';
   return (
     hasQuorum && !isAlarmRaised(o, 'CORRUPT') && dataLeft(o).survivors.length >= quorumSize(presumedVoters(o).length)
   );
