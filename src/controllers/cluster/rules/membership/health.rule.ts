@@ -1,5 +1,5 @@
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
-import { metricsPort } from '../../../../etcd/arguments.ts';
+import { metricsPort, peerPort } from '../../../../etcd/arguments.ts';
 import { failuresTolerated, quorumSize } from '../../../../etcd/quorum.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { activeVoterCount, isAnnouncingVoter, announcementRetryMs } from '../../assess/announcement.ts';
@@ -107,7 +107,10 @@ const outlooks: Readonly<Record<OutlookName, Outlook>> = {
     action: dnsAdvice(o),
   }),
   degraded: (o) => ({ next: describeNextMitigation(o) }),
-  answers: (_, members) => ({ next: notReplaced(members, 'etcd still answers') }),
+  answers: (_, members) => ({
+    next: notReplaced(members, 'etcd still answers'),
+    action: `If this lasts, read the log of ${formatMemberNames(members)}, and find what blocks port ${String(peerPort)} between the members.`,
+  }),
   busy: (_, members) => ({ next: notReplaced(members, 'etcd is busy with its database') }),
   claimDeleting: (_, members) => ({
     next: `When Kubernetes has deleted the PVC, the operator replaces ${formatMemberNames(members)}.`,

@@ -1,6 +1,7 @@
 // The learner that is in the membership list, but has never joined. etcd accepts only one learner at a time, so it must
 // start or leave.
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
+import { peerPort } from '../../../../etcd/arguments.ts';
 import { volumeLossReason } from '../../assess/data.ts';
 import { crashesOnSpec } from '../../assess/diagnosis/change.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
@@ -112,7 +113,7 @@ function waitForJoin(o: Observed, m: ObservedMember): RuleVerdict {
   const problem = detailedMemberProblem(o, m);
   if (crashesOnSpec(o, diagnose(o, m)))
     return stalled('RolloutStalled', `The new member ${m.name} does not start with the current spec: ${problem}.`, {
-      action: `Fix or revert ${formatChangedFields(o)}. The operator then continues.`,
+      action: `Fix or revert ${formatChangedFields(o)}${peerPortAdvice(o, m)}. The operator then continues.`,
     });
   if (isDNSDown(o))
     return wait('WaitingForLearner', `The new member ${m.name} cannot join: ${dnsCause}.`, { action: dnsAdvice(o) });
@@ -121,6 +122,12 @@ function waitForJoin(o: Observed, m: ObservedMember): RuleVerdict {
   const held = wait('WaitingForLearner', message, lateLearnerAdvice(o, m));
   return 'dueAt' in replacement ? waitUntil(replacement.dueAt, held) : held;
 }
+
+/** If no voter has answered the learner, the fault can also be on their side, or between them. */
+const peerPortAdvice = (o: Observed, m: ObservedMember): string =>
+  diagnose(o, m).server.crash?.cause === 'EmptyDisk'
+    ? `, or find what blocks port ${String(peerPort)} between the members`
+    : '';
 
 /** After this time a learner counts as late. It usually joins in about a second. */
 const lateJoinMs = 30_000;
