@@ -141,7 +141,8 @@ class Run {
     const { c, env } = this.#world;
     env.now += stepMs(this.#quietMs) - TestEnv.moveMs;
     await this.#world.moves();
-    if (c.transport === 'tls') await this.#certificates.pass();
+    // It parses each certificate, which takes longer than all the rest. Only a change gives it work.
+    if (c.transport === 'tls' && this.#quietMs < reactionMs / 2) await this.#certificates.pass();
     await this.#operations.pass();
     for (let count = 0; count < 3; count += 1) {
       this.#operator.nextMs = undefined;

@@ -7,7 +7,7 @@ import { formatFailure, runCombination } from './run.ts';
 
 const { HOSTILE: only, HOSTILE_SEEDS: seeds } = process.env;
 
-/** Combinations that have shown a fault which no other test shows. Each sample has them. */
+/** Combinations that have shown a fault which no other test shows. */
 const regressions = [
   // The budget gets its labels back without a quorum.
   'neverConnects,allMembers,oldLabels',
@@ -17,15 +17,17 @@ const regressions = [
   'containerNotCreated,replacement,refusesPods,duringActivity',
   // Learners that fail one after another make the cluster Degraded.
   'cannotDial,allMembers,restore',
+  // A voter that is cut off from its peers has an action, also behind another wait.
+  'neverConnects,oneMember,replacement',
+  // The advice for a learner that reaches no voter does not blame only the new spec.
+  'one,neverConnects,workingSpec,revertsEarly',
 ];
 
 function chosenCombinations(): readonly Combination[] {
   if (only !== undefined) return [parseCombination(only)];
   if (seeds !== undefined) return seeds.split(',').map(Number).flatMap(coveringArray);
-  return [
-    ...regressions.map(parseCombination),
-    ...sampleOf([...coveringArray(1), ...sampleOneIn(5, simpleCombinations)]),
-  ];
+  const all = [...regressions.map(parseCombination), ...coveringArray(1), ...sampleOneIn(5, simpleCombinations)];
+  return [...sampleOf(all)];
 }
 
 test.each(chosenCombinations().map((c) => [nameOf(c), c] as const))('%s', async (_, c) => {

@@ -54,7 +54,9 @@ export function editsAskedBy({ plan, conditions }: Partial<EtcdClusterStatus>): 
   const entries = [...(plan === undefined ? [] : [plan]), ...(plan?.also ?? [])];
   const table: Partial<Record<string, readonly Edit[]>> = editsByReason;
   const asked = entries.flatMap(({ reason, action }) =>
-    action === undefined ? [] : [...(table[reason] ?? []), ...commandsIn(action)],
+    action === undefined
+      ? []
+      : [...(table[reason] ?? []), ...(action.includes('find what blocks') ? investigates : []), ...commandsIn(action)],
   );
   // A refusal keeps the reason of its step, and quotes Kubernetes.
   const quotesRefusal = /denied request|pod updates may not change/.test(JSON.stringify([plan, conditions]));
