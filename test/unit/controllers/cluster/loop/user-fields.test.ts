@@ -176,6 +176,8 @@ test('a CRD that refuses the external address gets the status without it', async
     verb: 'apply',
     kind: 'EtcdCluster',
     error: new KubeError('Invalid', 'field not declared in schema'),
+    // The first fallback leaves out only the fields of the newest release.
+    times: 2,
   });
   await operator.pass();
   const { status } = await env.cluster();

@@ -225,7 +225,7 @@ describe('a learner', () => {
     'leaves if it has possibly copied wrong data': { given: observed(members(a, b, c, d), differ), expected: leaves },
     'of a large database stays, if the leader has the right data': {
       given: observed(members(largeA, largeB, largeC, d), differ, previousLearnerLag('d', 0)),
-      expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
+      expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Latch shop-ddddd', 'Promote shop-ddddd'] },
     },
   });
 });
