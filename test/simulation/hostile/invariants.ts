@@ -56,7 +56,7 @@ export interface Moment extends Truth {
   readonly owned: readonly KubeObject[];
   /** The restore that the user has asked for has not ended. */
   readonly isRestoring: boolean;
-  /** The etcd cluster with which the run began. */
+  /** The first etcd cluster that has got clients. */
   readonly firstClusterID: bigint | undefined;
   /** For how long a member has got no clients, or 0. */
   readonly unroutedMs: (name: string) => number;

@@ -58,7 +58,7 @@ export class Judge {
     const { c, env } = world;
     const truth = await truthOf(env, this.#truth, world.strangers);
     this.#truth = truth;
-    this.#firstClusterID ??= truth.clusterID;
+    if (truth.members.some(({ isRouted }) => isRouted)) this.#firstClusterID ??= truth.clusterID;
     for (const { name } of truth.members.filter(({ isRouted }) => isRouted)) this.#routedAt.set(name, env.now);
     const { metadata, spec, status = {} } = await env.cluster();
     return {

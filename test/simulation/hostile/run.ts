@@ -184,7 +184,7 @@ class Run {
     const { c, env } = this.#world;
     env.etcd.tick(3);
     const now = await this.#judge.look();
-    const isReplaced = now.clusterID !== now.firstClusterID && c.activity !== 'restore';
+    const isReplaced = now.clusterID !== (now.firstClusterID ?? now.clusterID) && c.activity !== 'restore';
     const cutOff = now.members.filter(({ isInQuorum }) => !isInQuorum).map(({ name }) => name);
     const missing = env.etcd
       .missingWrites()

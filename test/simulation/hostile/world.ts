@@ -52,15 +52,16 @@ const allowsCreation = ({ admission }: Combination): boolean =>
 const settledEnvs = new Map<string, TestEnv>();
 
 /** A copy of the healthy cluster with which the combination begins. */
-async function settledEnv(c: Combination, seed: number): Promise<TestEnv> {
+async function settledEnv(c: Combination, daysAgo: number): Promise<TestEnv> {
   const admission = c.admissionBegins === 'beforeCreation' && allowsCreation(c) ? c.admission : 'noPolicy';
-  const key = JSON.stringify([firstSpecOf(c), culpritOf(c) && c.symptom, culpritOf(c), admission, seed]);
+  const key = JSON.stringify([firstSpecOf(c), culpritOf(c) && c.symptom, culpritOf(c), admission, daysAgo]);
   const known = settledEnvs.get(key);
   if (known !== undefined) return new TestEnv(known);
   const env = await emptyEnv();
+  env.now -= daysAgo * 86_400_000;
   env.policy = allOf(meshOf(c), policies[admission]);
   await createCluster(env, firstSpecOf(c));
-  const operator = new TestOperator(env, undefined, { random: seededBytes(seed) });
+  const operator = new TestOperator(env, undefined, { random: seededBytes(1 + daysAgo) });
   await reconcileUntil(env, withCertificates(operator, new CertificateControllerHarness(env)), async () => {
     await setMeshGates(env, () => false);
     const { readyMembers, size, plan } = { ...(await env.cluster()).status };
@@ -86,7 +87,7 @@ export class World {
   #victim: string | undefined;
 
   static async of(c: Combination): Promise<World> {
-    return new World(c, c.activity === 'creation' ? await emptyEnv() : await settledEnv(c, 1));
+    return new World(c, c.activity === 'creation' ? await emptyEnv() : await settledEnv(c, 0));
   }
 
   private constructor(c: Combination, env: TestEnv) {
@@ -158,7 +159,7 @@ export class World {
     if (this.c.backupTool !== 'oldPods') return;
     const earlier = await settledEnv(
       { ...this.c, symptom: 'noSymptom', cause: 'noCause', admissionBegins: 'never' },
-      2,
+      1,
     );
     this.strangers = ((await earlier.cluster()).status?.members ?? []).map(({ name }) => name);
     await putOldPodsBack(this.env, earlier);
