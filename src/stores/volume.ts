@@ -164,7 +164,11 @@ function classifyFileError(error: unknown, claim: string): StoreFailure {
   const details = fileErrorMessage(error);
   if (name === 'ENOENT') return { details, status: 404 };
   if (name === 'ENOSPC' || name === 'EDQUOT')
-    return { details, code: 'Refused', advice: `Expand the PVC ${truncate(claim, 63)}, or delete EtcdSnapshots` };
+    return {
+      details,
+      code: 'Refused',
+      advice: `Expand the PVC ${truncate(claim, 63)}, or delete EtcdSnapshots with deletionPolicy Delete`,
+    };
   return { details, code: storeCodeByFileError[name] ?? (unsupportedCodes.includes(name) ? 'Refused' : 'Unreachable') };
 }
 

@@ -16,7 +16,7 @@ import type { ObservedHistory } from './observed.ts';
 import { hasOutdatedRecorder, isRecorderIdle, stateForCurrentCluster } from './recorder.ts';
 import { trialEvents } from './trial-result.ts';
 import { nextTrialStatus } from './trials.ts';
-import { historyLagMs, historyVerdictOf, type StepRefusals } from './verdict.ts';
+import { historyLagMs, historyVerdictOf, isStoreGone, type StepRefusals } from './verdict.ts';
 
 /**
  * The next state of the continuous backup to publish in its ConfigMap. Undefined: the published one is good enough.
@@ -69,7 +69,8 @@ const significantFields = ({
  */
 function backupOf(o: ObservedHistory, refused: StepRefusals): BackupStatus {
   const state = trustedState(o);
-  const range = state === undefined ? continuedBackup(o) : toBackupStatus(state);
+  const known = state === undefined ? continuedBackup(o) : toBackupStatus(state);
+  const range = isStoreGone(o) ? {} : known;
   return withoutUndefined<BackupStatus>({ ...range, trial: nextTrialStatus(o, refused.CreateTrial) });
 }
 

@@ -7,7 +7,7 @@ import { parseHistoryNote } from '../../crd/helpers/history-note.ts';
 import { availableConditionOf } from '../../crd/helpers/recovery.ts';
 import { parseSuccessor } from '../../crd/helpers/replacement.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
-import type { Pod } from '../../kube/objects.ts';
+import { findPodCondition, type Pod } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { withFullStop } from '../../values/sentence.ts';
 import { parseTimeMs } from '../../values/time.ts';
@@ -58,6 +58,7 @@ const lagToleranceMs = 30_000;
 export function historyVerdictOf(o: ObservedHistory, refused: StepRefusals): ConditionState {
   if (isStandbyBeforeTakeover(o.cluster))
     return falseVerdict('Standby', 'The cluster is a standby. The history begins after the takeover.');
+  if (isStoreGone(o)) return falseVerdict('AgentNotStarted', claimMissingMessage);
   return o.volume?.isDeleted === true
     ? falseVerdict('StoreRefused', claimDeletedMessage)
     : (replacedVerdict(o) ?? recordingVerdict(o, refused));
@@ -114,6 +115,15 @@ function clockSkewVerdict(o: ObservedHistory, skewMs: number): ConditionState {
  */
 const claimDeletedMessage =
   'The PVC in backup.destination is being deleted: no restore can mount it, and it goes when the recorder ends. To keep the data, set the reclaim policy of its volume to Retain.';
+
+const claimMissingMessage =
+  'Nothing is stored, and nothing can be restored: the PVC in backup.destination does not exist. Create it, or correct its name.';
+
+/** Whether the scheduler refuses the recorder because the PVC of the store does not exist. */
+export function isStoreGone({ volume, recorders }: ObservedHistory): boolean {
+  const notFound = `persistentvolumeclaim "${volume?.claim ?? ''}" not found`;
+  return recorders.some((pod) => findPodCondition(pod, 'PodScheduled')?.message?.includes(notFound));
+}
 
 /** Whether the backup lag exceeds the interval plus the tolerance, or is unknown. */
 const isLate = (o: ObservedHistory): boolean => !((historyLagMs(o) ?? Number.NaN) <= maxLagMs(o));

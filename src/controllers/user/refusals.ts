@@ -2,6 +2,7 @@
 // Danger avoided: a tenant learns which clusters other namespaces have. `NotDelegated` quotes only the EtcdUser itself.
 import { clusterOfUser, type AccessRefusal } from '../../crd/helpers/access.ts';
 import { maxUserBytes, maxAccounts } from '../../crd/helpers/accounts.ts';
+import { availableConditionOf } from '../../crd/helpers/recovery.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { PendingReason } from '../../crd/health.ts';
@@ -140,11 +141,13 @@ export function clusterOutageOf(cluster: EtcdCluster): UserCondition | undefined
     };
   if (spec.size === 0)
     return waitingState('ClusterHibernated', 'The cluster runs no member. Logins work when its spec.size is above 0.');
-  const available = status?.conditions?.find(({ type }) => type === 'Available');
-  if (available?.status === 'True' || ['NoSpace', 'Corrupt'].includes(available?.reason ?? '')) return undefined;
+  const { status: isAvailable, reason = '' } = availableConditionOf(status) ?? {};
+  if (isAvailable === 'True' || ['NoSpace', 'Corrupt'].includes(reason)) return undefined;
   return waitingState(
     'ClusterNotAvailable',
-    'The cluster serves no clients now: it starts, has no quorum, or is out of reach. Its status.plan says why.',
+    reason === 'Replaced'
+      ? 'Another cluster has taken over, and this login works there for now. Point spec.cluster at that one.'
+      : 'The cluster serves no clients now: it starts, has no quorum, or is out of reach. Its status.plan says why.',
   );
 }
 

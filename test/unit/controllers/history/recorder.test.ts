@@ -294,6 +294,16 @@ describe('a store on a volume', () => {
     },
   );
 
+  test('nothing can be restored from a PVC that is gone', async () => {
+    const { env, histories } = await historyRecording();
+    const message = '0/3 nodes are available: persistentvolumeclaim "backups" not found. not found';
+    const conditions = [{ type: 'PodScheduled', status: 'False', message }];
+    await env.setRecorderStatus({ phase: 'Pending', containerStatuses: [], conditions });
+    await histories.pass();
+    expect(await env.note()).toMatchObject({ verdict: { status: 'False', message: expect.stringContaining('PVC') } });
+    expect((await env.note())?.backup.from).toBeUndefined();
+  });
+
   test('the recorder gives way to a restore that finds no node, for a minute', async () => {
     const { env, histories } = await withClaim('ReadWriteOnce');
     await createAgentPod(env.kube, agent('backups', { [labels.restores]: 'shop-d' }));

@@ -13,6 +13,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { areFirstMembersFinal } from '../identity.ts';
 import { largestDatabaseBytes } from './space.ts';
+import { advisedVolumeBytes } from './wal.ts';
 
 export type ShrinkInputs = Pick<Observed, 'cluster' | 'members' | 'specSize'>;
 type RecordedStorage = NonNullable<EtcdClusterStatus['recordedStorage']>;
@@ -43,7 +44,7 @@ export function isShrinkBlocked(o: ShrinkInputs): boolean {
 export function formatShrinkLimits(o: ShrinkInputs): string {
   const bytes = databaseBytes(o);
   const quota = roundUpVolumeSize(2 * bytes);
-  const size = formatExactBytes(Math.max(volumeForQuota(quota), roundUpVolumeSize(fixedWALBytes + bytes)));
+  const size = formatExactBytes(Math.max(volumeForQuota(quota), advisedVolumeBytes(bytes)));
   const isQuotaGiven = o.cluster.spec.etcd.backendQuota !== undefined || quota > maxQuotaBytes;
   return `\`spec.storage.size\` to ${size}${isQuotaGiven ? ` and \`spec.etcd.backendQuota\` to ${formatExactBytes(quota)}` : ''}`;
 }

@@ -1,5 +1,6 @@
 // Whether the WAL of a member is about to fill its volume. Pure.
-import { walFileBytes, walPurgeIntervalMs } from '../../../../etcd/wal.ts';
+import { roundUpVolumeSize } from '../../../../etcd/arguments.ts';
+import { fixedWALBytes, walFileBytes, walPurgeIntervalMs } from '../../../../etcd/wal.ts';
 import { bytesOf } from '../../observed/grown-size.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -31,3 +32,7 @@ export function isWALTooLarge({ wal }: Observed, m: ObservedMember, volumeBytes:
   if (answer === undefined || ofLoad < walFileBytes) return false;
   return ofLoad + 2 * walFileBytes > (volumeBytes - answer.dbSize) / 2;
 }
+
+/** The size to advise for a database of this size and the WAL. It leaves room for growth. */
+export const advisedVolumeBytes = (databaseBytes: number): number =>
+  Math.max(roundUpVolumeSize(fixedWALBytes + databaseBytes), 256 * 2 ** 20);

@@ -1,5 +1,5 @@
 // Warns of volumes that are too small for the quota or the WAL, or cannot grow to `storage.maxSize`. Pure.
-import { roundUpVolumeSize, volumeBytesWithoutWAL, volumeForQuota } from '../../../../etcd/arguments.ts';
+import { volumeBytesWithoutWAL, volumeForQuota } from '../../../../etcd/arguments.ts';
 import { fixedWALBytes, snapshotCountForVolume } from '../../../../etcd/wal.ts';
 import { formatExactBytes } from '../../../../values/quantity.ts';
 import { volumeBytesOf } from '../../assess/storage/full-volume.ts';
@@ -7,7 +7,7 @@ import { growthObstacle, isHalfFull, largestUsefulBytes, nextVolumeSize } from '
 import { formatMemberNames, presumedVoters, reachableAnswerOf } from '../../assess/members.ts';
 import { largestDatabaseBytes } from '../../assess/storage/space.ts';
 import { hasReplacePolicy, isExpansionFailing } from '../../assess/storage/volumes.ts';
-import { isWALTooLarge } from '../../assess/storage/wal.ts';
+import { advisedVolumeBytes, isWALTooLarge } from '../../assess/storage/wal.ts';
 import { windowClosedNow } from '../../assess/wanted.ts';
 import { quotaOf } from '../../desired/arguments.ts';
 import { bytesOf } from '../../observed/grown-size.ts';
@@ -41,7 +41,7 @@ export function smallVolumeWarning(o: Observed): Warning | undefined {
   return {
     reason: 'VolumeBelowMinimum',
     message: `etcd can crash on a full volume, also with few writes: ${formatMemberNames(members)} cannot hold the database and three WAL files of 64 MB.`,
-    action: `Set spec.storage.size to at least ${formatExactBytes(Math.max(roundUpVolumeSize(needed), 256 * 2 ** 20))}.`,
+    action: `Set spec.storage.size to at least ${formatExactBytes(advisedVolumeBytes(largestDatabaseBytes(o)))}.`,
   };
 }
 

@@ -23,7 +23,9 @@ import {
   storageReplacementReason,
   type MemberWithClaim,
 } from '../../assess/storage/volumes.ts';
+import { advisedVolumeBytes } from '../../assess/storage/wal.ts';
 import { grownSizeOf } from '../../observed/grown-size.ts';
+import { bytesOf } from '../../observed/grown-size.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { hasTimerLasted, timer } from '../../observed/timers.ts';
@@ -113,9 +115,10 @@ function reportUnchangeableVolumes(o: Observed, fixed: readonly ObservedMember[]
 
 function reportBlockedShrink(o: Observed): RuleVerdict {
   const message = `The volumes do not shrink to ${o.cluster.spec.storage.size}: the new quota must be twice the largest database file, and the volume must hold the WAL too.`;
+  const fitsLessData = bytesOf(o.cluster.spec.storage.size) >= advisedVolumeBytes(0);
   return stalled('VolumesCannotChange', message, {
     next: 'All members keep their volumes and quotas. The shrink goes on when the data fits.',
-    action: `Delete keys and defragment, or set ${formatShrinkLimits(o)}. To revert, set the size to ${shrinkingFrom(o)?.specSize ?? ''}.`,
+    action: `Set ${formatShrinkLimits(o)}${fitsLessData ? ', or delete keys and defragment' : ''}. To revert, set the size to ${shrinkingFrom(o)?.specSize ?? ''}.`,
   });
 }
 

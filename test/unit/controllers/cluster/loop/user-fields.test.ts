@@ -172,13 +172,9 @@ test.each([{ 'etcdoperator.dev/cluster': 'other' }, { app: 'other' }])(
 test('a CRD that refuses the external address gets the status without it', async () => {
   const { env, operator } = await settledAt(1);
   await change(env, { paused: true, service: { advertiseURLs: ['http://etcd.example.com:2379'] } });
-  env.kube.fail({
-    verb: 'apply',
-    kind: 'EtcdCluster',
-    error: new KubeError('Invalid', 'field not declared in schema'),
-    // The first fallback leaves out only the fields of the newest release.
-    times: 2,
-  });
+  const refusal = new KubeError('Invalid', 'field not declared in schema');
+  // Twice: the first fallback leaves out only the fields of the newest release.
+  for (const error of [refusal, refusal]) env.kube.fail({ verb: 'apply', kind: 'EtcdCluster', error });
   await operator.pass();
   const { status } = await env.cluster();
   expect([status?.plan?.reason, status?.externalEndpoints]).toEqual(['Paused', undefined]);
