@@ -130,6 +130,8 @@ export async function observeCluster(
     const zones = observeUsableZones(sources.zones, observed);
     return {
       ...observation,
+      // A later observation can reuse these reads, and must not take the effective spec for an edit.
+      reads: { ...observation.reads, cluster: found.cluster },
       observed: deepFreeze({ ...observed, ...agents, ...wal, ...zones, ...observeRestartSlot(sources, observed) }),
     };
   } catch (error) {
@@ -142,12 +144,11 @@ export async function observeCluster(
  * The EtcdCluster with the spec that all rules see: it has the size that the volumes have grown to, and lacks an edit
  * that a restore defers.
  */
-export function withEffectiveSpec(found: LabelledObjects): Pick<Observed, 'cluster' | 'specSize'> {
-  const { cluster, specSize, claims } = found;
+function withEffectiveSpec({ cluster, claims }: LabelledObjects): Pick<Observed, 'cluster' | 'specSize'> {
   const isOwn = hasClusterUID(clusterNameOf(cluster, ''));
   const retained = claims.filter((claim) => !isOwn(claim)).map((claim) => retainedClaim(claim));
   const members = claims.filter(isOwn).map((claim) => ({ latch: latchOf(claim), claim: claimFacts(claim, undefined) }));
-  const sized = withEffectiveSize({ cluster, specSize, members, retained });
+  const sized = withEffectiveSize({ cluster, members, retained });
   return { ...sized, cluster: withoutDeferredEdit(sized.cluster) };
 }
 

@@ -6,7 +6,6 @@ import { claimKind } from '../../../kube/objects.ts';
 import { deepEqual } from '../../../values/deep-equal.ts';
 import { readVolumes } from './by-name.ts';
 import { observeLabelled, reusableKinds, type ReusedReads } from './kube.ts';
-import { withEffectiveSpec } from './observe.ts';
 import type { Sources } from './sources.ts';
 
 /** Reads these kinds from Kubernetes now. True if all their objects are as in `reads`. */
@@ -22,5 +21,5 @@ export async function revalidateReads(
   ]);
   if (found === undefined || 'denied' in found) return false;
   const { feederPods } = found;
-  return deepEqual(reads, { ...reads, ...found, feederPods, volumes, ...withEffectiveSpec(found) });
+  return deepEqual(reads, { ...reads, ...found, feederPods, volumes });
 }

@@ -1,7 +1,7 @@
 // The last spec with which all members ran, from the status. Pure.
-import { withDefaults } from '../../../crd/defaults.ts';
 import type { EtcdCluster, EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { hash } from '../../../values/hash.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { Observed } from './observed.ts';
 
 /** The fields of the spec that Pods are made from. */
@@ -21,9 +21,27 @@ export function parseLastGoodSpec({ cluster }: Pick<Observed, 'cluster'>): Parti
  */
 const isLastGoodSpec = (value: unknown): value is Partial<LastGoodSpec> => typeof value === 'object' && value !== null;
 
+/** Without `secretTemplate`, which reaches no Pod, and can be too large for a status. */
+export function pickPodSpecFields({
+  version,
+  image,
+  resources,
+  etcd,
+  integrity,
+  pod,
+  tls,
+}: LastGoodSpec): LastGoodSpec {
+  const settings = withoutUndefined<LastGoodSpec>({ version, image, resources, etcd, integrity, pod, tls });
+  if (tls?.client.secretTemplate === undefined) return settings;
+  const { secretTemplate: _, ...client } = tls.client;
+  return { ...settings, tls: { ...tls, client } };
+}
+
 /** The hash of the fields that Pods are made from. */
-export const podSettingsHashOf = (spec: Partial<LastGoodSpec>): string =>
-  hash(podSpecFields.map((field) => spec[field] ?? {}));
+export function podSettingsHashOf(spec: LastGoodSpec): string {
+  const settings = pickPodSpecFields(spec);
+  return hash(podSpecFields.map((field) => settings[field] ?? {}));
+}
 
 /** The EtcdCluster with `status.lastSettings` in its spec. */
 export function withLastSettings(cluster: EtcdCluster): EtcdCluster {
@@ -40,8 +58,5 @@ export function withLastSettings(cluster: EtcdCluster): EtcdCluster {
 export function withoutDeferredEdit(cluster: EtcdCluster): EtcdCluster {
   if (cluster.status?.deferredSpecHash === undefined) return cluster;
   const { deferredSpecHash, ...status } = cluster.status;
-  const deferred = withLastSettings(cluster);
-  // A later observation can reuse this result as its read, so the last settings themselves are no other edit.
-  const unchanged = [deferredSpecHash, podSettingsHashOf(withDefaults(deferred.spec))];
-  return unchanged.includes(podSettingsHashOf(cluster.spec)) ? deferred : { ...cluster, status };
+  return deferredSpecHash === podSettingsHashOf(cluster.spec) ? withLastSettings(cluster) : { ...cluster, status };
 }

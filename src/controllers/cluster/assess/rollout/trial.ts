@@ -1,17 +1,16 @@
 // The trial (canary) of a changed spec. One member gets the spec first. Until a member runs with it, new Pods of the
 // others follow the last spec with which all members ran, also after the first member was replaced. An edit of the spec
 // ends the trial. Pure.
-import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
+import type { EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
 import { hash } from '../../../../values/hash.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
-import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { podHashesOf } from '../../desired/pod.ts';
 import {
   parseLastGoodSpec,
+  pickPodSpecFields,
   podSpecFields,
   withLastSettings,
-  type LastGoodSpec,
 } from '../../observed/last-good-spec.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -59,13 +58,20 @@ const isBack = (o: Observed, m: ObservedMember): boolean =>
 
 /**
  * Whether a canary member is down for another cause than the new spec: it lost its node or its volume, the cluster
- * became smaller, or it is removed after a disk fault. That says nothing about the spec.
+ * became smaller, its old Pod does not end, or it is removed after a disk fault. That says nothing about the spec.
  */
 const hasOtherCause = (o: Observed, m: ObservedMember): boolean =>
   isOnDeadNode(o, m) ||
   listedDataLossReason(o, m) !== undefined ||
   m.latch.removed === 'Scaled' ||
+  isReplacedWithOldPod(o, m) ||
   (m.latch.removed !== undefined && (diagnose(o, m).disk.damagedFile !== undefined || diagnose(o, m).disk.isRemounted));
+
+function isReplacedWithOldPod(o: Observed, m: ObservedMember): boolean {
+  const { server, replacement } = diagnose(o, m);
+  const isDue = replacement.state === 'down' && o.now >= (replacement.dueAt ?? Infinity);
+  return isDue && server.state === 'terminating' && isBehindSpec(o, m);
+}
 
 /**
  * Whether the canary runs with the new spec, and has no quorum while others crash with the old one. It cannot become
@@ -166,6 +172,3 @@ export function serializeLastGoodSpec(o: Observed): string | undefined {
     ? JSON.stringify(pickPodSpecFields(o.cluster.spec))
     : o.cluster.status?.lastSettings;
 }
-
-const pickPodSpecFields = ({ version, image, resources, etcd, integrity, pod, tls }: EtcdClusterSpec): LastGoodSpec =>
-  withoutUndefined<LastGoodSpec>({ version, image, resources, etcd, integrity, pod, tls });

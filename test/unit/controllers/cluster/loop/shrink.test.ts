@@ -250,6 +250,18 @@ describe('volumes that have grown by themselves', () => {
     expect((await env.cluster()).status).toMatchObject({ volumeSize: '3Gi', grownSize: '3Gi', phase: 'Healthy' });
   });
 
+  test('stay with a lower maxSize if the operator has reused its read of the EtcdCluster', async () => {
+    const env = await grown(3);
+    const before = await identityOf(env);
+    const operator = new TestOperator(env, undefined, { hears: true });
+    await operator.pass();
+    operator.memory.noteChange('prod/shop', undefined, podKind);
+    await operator.pass();
+    await editSpec(env, { storage: { maxSize: '3Gi' } });
+    await goOn(env);
+    expect(await identityOf(env)).toEqual(before);
+  });
+
   test('keep their size through a replacement while the shrink waits, and through its revert', async () => {
     const env = await grown(1);
     const [old] = await uidsOf(env, claimKind);
