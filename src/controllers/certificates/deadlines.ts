@@ -2,6 +2,7 @@
 // long the user can hold it. Pure.
 // Danger avoided: somebody forgets a hold, and a certificate or its CA expires.
 import { isCARotationHeld } from '../../crd/labels.ts';
+import { isInvalidCA } from '../../pki/authority.ts';
 import { parseCertificateBundle } from '../../pki/certificate.ts';
 import { renewalOverdueAt } from '../../pki/renewal.ts';
 import { secretPropagationMs } from '../../values/platform-times.ts';
@@ -39,7 +40,8 @@ export const isRotationStepHeld = (
 export function switchDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const { issuer, next } = o.authorities.client;
   if (issuer === undefined || next === undefined || isExternallyIssued(o, { name: 'server' })) return undefined;
-  return { file: 'ca.crt', dueAt: createdAt(o, next) + distributionMs(o), holdLimit: lastSafeIssuance(o) };
+  const dueAt = Math.min(createdAt(o, next) + distributionMs(o), issuer.endsAt);
+  return { file: 'ca.crt', dueAt, holdLimit: lastSafeIssuance(o) };
 }
 
 /**
@@ -84,8 +86,10 @@ export function copyDeadline({
 export function forgetDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const { next, former } = o.authorities.client;
   if (next !== undefined || former.length === 0 || o.now < formerTrustEnd(o)) return undefined;
-  if (o.cluster.spec.tls?.client.requireCertificate === false) return undefined;
   const writtenAt = Math.max(...[o.leaves.client, o.leaves.server].map((leaf) => leaf?.writtenAt ?? 0));
+  // Applications are locked out until they read the new CA.
+  if (former.every((ca) => isInvalidCA(ca, o))) return { file: 'ca.crt', dueAt: writtenAt, holdLimit: 0 };
+  if (o.cluster.spec.tls?.client.requireCertificate === false) return undefined;
   return { file: 'tls.crt', dueAt: writtenAt + secretPropagationMs, holdLimit: lastSafeIssuance(o) };
 }
 
