@@ -147,8 +147,6 @@ export interface ObservedLeaf {
   readonly bundle: string;
   /** When the operator last changed the Secret; milliseconds since the epoch. */
   readonly writtenAt: number;
-  /** Says which `secretTemplate` it has. */
-  readonly templateNote?: string;
   /** As in `ObservedCertificates`. */
   readonly revocationList?: string;
 }

@@ -1,38 +1,71 @@
-// What others change in the Secrets and the ConfigMap with certificates: backup tools put old labels back, and admission
-// overrides fields.
+// The metadata of the Secrets and the ConfigMap with certificates, and what others change in them: backup tools put old
+// labels back, and admission overrides fields.
+import { templateNoteOf, templateNoteOn, withRemovals, withTemplate } from '../../crd/helpers/secret-template.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { isKubeRejection, KubeError } from '../../errors.ts';
-import type { Kube } from '../../kube/kube.ts';
-import { configMapKind, secretKind, type Kind, type KubeObject } from '../../kube/objects.ts';
+import type { Kube, Patch } from '../../kube/kube.ts';
+import { configMapKind, secretKind, type Kind, type KubeObject, type ObjectMeta } from '../../kube/objects.ts';
 import { reportingOverrides } from '../../kube/overridden.ts';
 import type { ReconcilePorts } from '../runtime/generic-controller.ts';
 import { certificateMetadataOf, isOwnedBy } from './stored.ts';
 import { nameAndNamespaceOf, withPreconditions, type CertificateState } from './write.ts';
 
+type MetadataPorts = Pick<ReconcilePorts<unknown>, 'kube' | 'mayWrite' | 'onNews'>;
+
 /**
- * Puts the operator's own labels back on the objects that the cluster owns. No certificate needs them, so after a
- * refusal the next idle reconcile tries again.
+ * Puts the operator's own labels back on the objects that the cluster owns, and applies the `secretTemplate`. No
+ * certificate needs either, so after a refusal the next idle reconcile tries again.
  */
-export async function restoreLabels(
-  { kube, mayWrite, onNews }: Pick<ReconcilePorts<unknown>, 'kube' | 'mayWrite' | 'onNews'>,
-  { observed: { cluster }, stored }: CertificateState,
-): Promise<void> {
+export async function updateMetadata(ports: MetadataPorts, { observed, stored }: CertificateState): Promise<void> {
+  const { cluster } = observed;
   const { labels = {} } = certificateMetadataOf({ ...cluster, spec: { ...cluster.spec, inheritedMetadata: {} } }, '');
-  async function restore(kind: Kind<KubeObject>, object: KubeObject | undefined): Promise<void> {
-    const isLabelled = Object.entries(labels).every(([name, value]) => object?.metadata?.labels?.[name] === value);
-    if (object === undefined || isLabelled || !isOwnedBy(cluster, object)) return;
-    const at = nameAndNamespaceOf(object);
-    const warn = (cause: string) => {
-      const message = `The operator cannot put its labels back on ${kind.kind} ${at.name}: ${cause}.`;
-      onNews(cluster, { type: 'Warning', reason: 'FieldOverridden', message });
-    };
-    mayWrite(at.namespace);
-    await reportingOverrides(kube, ({ fields }) => warn(`admission overrides ${fields.join(', ')}`))
-      .patch(kind, at, { metadata: withPreconditions(object, { labels }) })
-      .catch((error: unknown) => (isKubeRejection(error) ? warn(String(error)) : Promise.reject(error)));
-  }
-  await restore(configMapKind, stored.trust);
-  for (const secret of Object.values({ ...stored.leaves })) await restore(secretKind, secret);
-  for (const secret of Object.values(stored.authorities)) await restore(secretKind, secret);
+  const secrets = [...Object.values({ ...stored.leaves }), ...Object.values(stored.authorities)];
+  const objects = [[configMapKind, stored.trust] as const, ...secrets.map((each) => [secretKind, each] as const)];
+  const unlabelled = objects.filter(([, object]) => !hasEntries(object?.metadata?.labels, labels));
+  for (const [kind, object] of unlabelled)
+    await patchOrWarn(ports, cluster, { kind, object, metadata: { labels }, what: 'put its labels back on' });
+  // The Secret for applications alone: a tool that copies it must get no key of a CA, a member or the operator.
+  const object = stored.leaves.client;
+  const metadata = templatePatchOf(cluster, object);
+  if (metadata !== undefined)
+    await patchOrWarn(ports, cluster, { kind: secretKind, object, metadata, what: 'apply `secretTemplate` to' });
+}
+
+const hasEntries = (live: ObjectMeta['labels'] = {}, wanted: ObjectMeta['labels'] = {}): boolean =>
+  Object.entries(wanted).every(([name, value]) => live[name] === value);
+
+/** Undefined if the Secret is up to date. What `inheritedMetadata` sets takes the place of a removed entry. */
+function templatePatchOf(cluster: EtcdCluster, { metadata: live = {} }: KubeObject = {}): Patch['metadata'] {
+  const template = cluster.spec.tls?.client.secretTemplate ?? {};
+  const note = templateNoteOn(live);
+  const hasValues = hasEntries(live.labels, template.labels) && hasEntries(live.annotations, template.annotations);
+  if (hasValues && note === templateNoteOf(template)) return undefined;
+  return withRemovals(withTemplate(certificateMetadataOf(cluster, live.name ?? ''), template), note);
+}
+
+interface MetadataPatch {
+  readonly kind: Kind<KubeObject>;
+  readonly object: KubeObject | undefined;
+  readonly metadata: Patch['metadata'];
+  /** For the warning, before the object. */
+  readonly what: string;
+}
+
+async function patchOrWarn(
+  { kube, mayWrite, onNews }: MetadataPorts,
+  cluster: EtcdCluster,
+  { kind, object, metadata, what }: MetadataPatch,
+): Promise<void> {
+  if (object === undefined || !isOwnedBy(cluster, object)) return;
+  const at = nameAndNamespaceOf(object);
+  const warn = (cause: string) => {
+    const message = `The operator cannot ${what} ${kind.kind} ${at.name}: ${cause}.`;
+    onNews(cluster, { type: 'Warning', reason: 'FieldOverridden', message });
+  };
+  mayWrite(at.namespace);
+  await reportingOverrides(kube, ({ fields }) => warn(`admission overrides ${fields.join(', ')}`))
+    .patch(kind, at, { metadata: { ...metadata, ...withPreconditions(object, {}) } })
+    .catch((error: unknown) => (isKubeRejection(error) ? warn(String(error)) : Promise.reject(error)));
 }
 
 /**

@@ -9,7 +9,6 @@ import {
   type CertificateFacts,
 } from '../../pki/certificate.ts';
 import { hasCustomAddresses } from '../../crd/helpers/advertised.ts';
-import { templateNoteOf } from '../../crd/helpers/secret-template.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
@@ -44,7 +43,6 @@ import {
   certificateUsers,
   externalPeerLeaf,
   isUserCertificateSecret,
-  secretTemplateOf,
   serverLeaf,
   sidesInUse,
   userLeaf,
@@ -73,7 +71,7 @@ export type CertificateStep =
   | { readonly kind: 'BringBack'; readonly leaf: DesiredLeafSecret }
   /** Asks cert-manager for a certificate. */
   | { readonly kind: 'Request'; readonly leaf: DesiredLeafSecret }
-  /** The certificate stays, and only the files beside it or the metadata change. */
+  /** The certificate stays, and only the files beside it change. */
   | { readonly kind: 'WriteBundle'; readonly leaf: DesiredLeafSecret }
   /** The spec no longer lists the user. */
   | { readonly kind: 'Delete'; readonly leaf: DesiredLeafSecret }
@@ -234,12 +232,9 @@ function ownPeerStep(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPair
   return issueIfDue(o, leaf) ?? (isPeerCertificateRevoked(o) ? { kind: 'Issue', leaf, why: 'Revoked' } : undefined);
 }
 
-/** Whether a leaf's Secret has the current CA bundle, revocation list and template. True also if there is no Secret. */
+/** Whether a leaf's Secret has the current CA bundle and revocation list. True also if there is no Secret. */
 const hasBundle = (o: ObservedCertificates, leaf: DesiredLeafSecret, found: ObservedLeaf | undefined): boolean =>
-  found === undefined ||
-  (found.bundle === caBundleForLeaf(o, leaf) &&
-    hasRevocationList(o, leaf, found) &&
-    found.templateNote === templateNoteOf(secretTemplateOf(o.cluster, leaf)));
+  found === undefined || (found.bundle === caBundleForLeaf(o, leaf) && hasRevocationList(o, leaf, found));
 
 /**
  * The step that gives members their next server certificate. Undefined: they keep the one that they show their clients.

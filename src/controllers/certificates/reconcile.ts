@@ -15,7 +15,7 @@ import { executeCertificateStep, recordCertificateRefusal } from './act.ts';
 import type { SecretPoll } from './secret-poller.ts';
 import { observeCertificates, type ObservedWithKeys, type CertificateSources } from './observe.ts';
 import type { MemberTlsProbe, ObservedCertificates } from './observed.ts';
-import { failingIfOverridden, restoreLabels } from './overrides.ts';
+import { failingIfOverridden, updateMetadata } from './overrides.ts';
 import { isShownByAllPeers } from './peer-plan.ts';
 import { certificateDurationMs } from './assess.ts';
 import { planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
@@ -53,7 +53,7 @@ export async function reconcileCertificates(ports: CertificatePorts, key: string
   if (seen === undefined) return undefined;
   try {
     if (!(await actOnCertificates(ports, seen))) {
-      await restoreLabels(ports, seen);
+      await updateMetadata(ports, seen);
       return scheduleIdleReconcile(ports, key, seen);
     }
     ports.later(key, 0);

@@ -2,7 +2,6 @@
 // is never logged.
 import { parsePeerTrust } from '../../crd/helpers/peer-trust.ts';
 import { parseRotationNotice } from '../../crd/helpers/rotation-notice.ts';
-import { templateNoteOn } from '../../crd/helpers/secret-template.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import type { ConfigMap, KubeObject, ObjectMeta, Pod, Secret } from '../../kube/objects.ts';
@@ -153,7 +152,6 @@ export function observeLeaf({ metadata, data }: Secret): ObservedLeaf {
     files: hash([secretFieldText(data, 'tls.crt'), secretFieldText(data, 'tls.key')]),
     bundle: secretFieldText(data, 'ca.crt'),
     writtenAt,
-    templateNote: templateNoteOn(metadata),
     revocationList: data?.['ca.crl'],
   });
 }

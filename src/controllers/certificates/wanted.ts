@@ -1,7 +1,6 @@
 // Which certificates a cluster needs, and for which names. Pure.
 import { advertisedHosts } from '../../crd/helpers/advertised.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import type { SecretTemplate } from '../../crd/schema/metadata.ts';
 import { exclusivePeerName, tlsNames } from '../../crd/tls-names.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { isServerName } from '../../crd/validate.ts';
@@ -151,7 +150,3 @@ export function sidesInUse({ spec: { tls }, status }: Pick<EtcdCluster, 'spec' |
   const modes = { peer: [tls?.peer.mode, status?.tls?.peerMode], client: [tls?.client.mode, status?.tls?.clientMode] };
   return tlsSides.filter((side) => modes[side].some((mode) => mode !== undefined && mode !== 'Disabled'));
 }
-
-/** Only for the Secret of applications: a tool that copies it must get no key of a CA, a member or the operator. */
-export const secretTemplateOf = ({ spec }: EtcdCluster, { name }: DesiredLeafSecret): SecretTemplate | undefined =>
-  name === 'client' ? spec.tls?.client.secretTemplate : undefined;

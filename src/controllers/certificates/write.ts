@@ -1,6 +1,5 @@
 // How a Secret with a certificate is written. A write needs the resourceVersion that was read, so two operators never
 // mix their keys.
-import { templateNoteOn, withRemovals, withTemplate } from '../../crd/helpers/secret-template.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { secretKind, type KubeObject, type ObjectMeta, type Secret } from '../../kube/objects.ts';
@@ -11,7 +10,7 @@ import type { ObservedCertificates } from './observed.ts';
 import { nextPeerRevocationList } from './peer-plan.ts';
 import { caBundleForLeaf } from './plan.ts';
 import { certificateMetadataOf, type StoredCertificates } from './stored.ts';
-import { memberLeafName, secretTemplateOf, type DesiredLeafSecret } from './wanted.ts';
+import { memberLeafName, type DesiredLeafSecret } from './wanted.ts';
 
 /**
  * An observation together with the raw Secrets. Only `observed` reaches the plan. The keys in `stored` are for the
@@ -35,7 +34,7 @@ export async function writeLeaf(
   leaf: DesiredLeafSecret,
   pair: Readonly<Record<string, string>>,
 ): Promise<unknown> {
-  const owned = withTemplate(clusterOwnedMetadata(seen, leaf.secret), secretTemplateOf(seen.observed.cluster, leaf));
+  const owned = clusterOwnedMetadata(seen, leaf.secret);
   const { failedTrial } = leaf.side === 'peer' ? seen.observed.peer : seen.observed;
   const hasFailed = failedTrial !== undefined && leaf.name === memberLeafName(leaf.side) && 'tls.crt' in pair;
   const written = {
@@ -83,10 +82,8 @@ export function writeSecret(
   metadata: ObjectMeta,
   data: Readonly<Record<string, string>>,
 ): Promise<unknown> {
-  if (found !== undefined) {
-    const patched = withRemovals(withPreconditions(found, metadata), templateNoteOn(found.metadata));
-    return kube.patch(secretKind, nameAndNamespaceOf(found), { metadata: patched, data });
-  }
+  if (found !== undefined)
+    return kube.patch(secretKind, nameAndNamespaceOf(found), { metadata: withPreconditions(found, metadata), data });
   return kube.create(secretKind, { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, data });
 }
 

@@ -1,6 +1,6 @@
 // The labels and annotations that a `secretTemplate` sets on one Secret. Pure.
-// An annotation of the Secret has their names, for their removal, and a hash of the template. The hash decides about an
-// update, and not the values: admission can override one at each write.
+// An annotation of the Secret has their names, for their removal, and a hash of the template. With the hash, a
+// controller need not compare the values: admission can override one at each write.
 import type { Patch } from '../../kube/kube.ts';
 import type { ObjectMeta } from '../../kube/objects.ts';
 import { hash } from '../../values/hash.ts';

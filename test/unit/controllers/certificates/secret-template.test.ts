@@ -3,6 +3,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../../src/crd/labels.ts';
 import { secretKind } from '../../../../src/kube/objects.ts';
+import { admitsAll, refusing } from '../../../support/fakes/admission.ts';
 import { tenantSecret, UserControllerHarness } from '../../../support/loop/bindings.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
 import { at } from '../../../support/loop/loop.ts';
@@ -42,6 +43,16 @@ test('a change keeps the certificate and the metadata of others, and an inherite
   expect(metadata?.labels).toMatchObject({ team: 'db', mine: 'yes' });
   expect(JSON.stringify(metadata)).not.toMatch(/copy|template/);
   expect(data).toEqual(before.data);
+});
+
+test('a template that a policy refuses keeps no certificate back', async () => {
+  b.env.policy = refusing(secretKind, ({ object }) => object.metadata.labels?.['copy'] !== undefined);
+  await b.cluster({ tls: tlsSpec('Require', 'Require', { secretTemplate }) });
+  const { metadata, data } = await b.env.others.get(secretKind, clientSecret);
+  expect([metadata?.labels?.['copy'], data?.['tls.crt']]).toEqual([undefined, expect.any(String)]);
+  b.env.policy = admitsAll;
+  await b.issueCertificates();
+  expect((await b.env.others.get(secretKind, clientSecret)).metadata).toMatchObject(secretTemplate);
 });
 
 test('the Secret of an EtcdUser follows its template, with the same credentials', async () => {
