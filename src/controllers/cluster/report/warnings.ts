@@ -4,7 +4,7 @@ import { supportsRevisionJump } from '../../../etcd/restore.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
 import { isVersionAtLeast, leasesSurviveStallFrom, minors } from '../../../etcd/versions.ts';
 import { canRefuseTokensAfterJoin } from '../assess/auth/join-bug.ts';
-import { clientService, selectsOtherPods } from '../rules/network/client-service.ts';
+import { clientService, missesMembers } from '../rules/network/client-service.ts';
 import { clusterName } from '../assess/identity.ts';
 import { voterVersions, formatMemberNames } from '../assess/members.ts';
 import { currentTLS } from '../assess/tls/tls.ts';
@@ -82,12 +82,12 @@ function noClientServiceWarning(o: Observed): Warning | undefined {
   const name = clientServiceName(clusterName(o).name);
   const isEnding = isClusterBeingDeleted(o) || o.isNamespaceEnding === true;
   const isMissing = clientService(o) === undefined;
-  if (!o.membership.known || isEnding || !(isMissing || selectsOtherPods(o))) return undefined;
+  if (!o.membership.known || isEnding || !(isMissing || missesMembers(o))) return undefined;
   return {
     reason: 'NoClientService',
     message: isMissing
       ? `Clients cannot connect: the cluster lacks its Service ${name}.`
-      : `Clients cannot connect: the Service ${name} does not select the members.`,
+      : `Clients cannot connect: the Service ${name} does not select the members, or their client port.`,
     action: 'If this lasts, fix what status.plan or the condition Degraded names.',
   };
 }

@@ -67,14 +67,16 @@ const describeOthers = (others: readonly RefusedStep[]): string =>
 const unmetNeedsOf = ({ lacks, isIndependent }: Act): Held['lacks'] =>
   lacks ?? (isIndependent === true ? [] : ['no refusal']);
 
+const isNeeded = (o: Observed, act: Act, { step, refusal }: RefusedStep): boolean =>
+  unmetNeedsOf(act).length > 0 || act.endsOutage === true || (isBlockedPatch(refusal) && isUrgentPatch(o, step));
+
 /** A warning if nothing needs the steps. Otherwise a wait, and after a minute a stall. */
 function waitForAdmission(o: Observed, act: Act, { step, refusal }: RefusedStep, others: readonly RefusedStep[]): Held {
   const message = `${withFullStop(refusal.message)}${describeOthers(others)}`;
   const lacks = unmetNeedsOf(act);
   const exempt = 'Exempt the object from the admission policy, or make the spec agree with the policy.';
   const action = refusal.needsNewPod === true ? 'Nothing: the member gets a new Pod in a rollout.' : exempt;
-  if (lacks.length === 0 && !(isBlockedPatch(refusal) && isUrgentPatch(o, step)))
-    return wait('FieldOverridden', message, { action });
+  if (!isNeeded(o, act, { step, refusal })) return wait('FieldOverridden', message, { action });
   // A learner can be the member that makes the restart possible.
   if (refusal.times >= attemptsBeforeStall && !(isBlockedPatch(refusal) && o.members.some(isLearner)))
     return stalled(act.reason, message, {

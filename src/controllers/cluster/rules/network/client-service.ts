@@ -3,6 +3,7 @@ import { advertiseURLsOf } from '../../../../crd/helpers/advertised.ts';
 import { labels } from '../../../../crd/labels.ts';
 import { isReservedLabel } from '../../../../crd/schema/patterns.ts';
 import type { Service } from '../../../../kube/objects.ts';
+import { clientPort } from '../../../../etcd/arguments.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { wantsLoadBalancer } from '../../assess/wanted.ts';
 import { clientServiceName } from '../../desired/names.ts';
@@ -46,7 +47,7 @@ export function lacksAdvertisedNodePort(o: Observed): boolean {
  * Whether the selector of the client Service is missing, or has a value that no member has. That lasts only while the
  * operator cannot correct it, as during a pause.
  */
-export function selectsOtherPods(o: Observed): boolean {
+function selectsOtherPods(o: Observed): boolean {
   const desired = { ...desiredClientService(clusterName(o), o.cluster.spec.service).spec?.selector };
   const pods = o.members.flatMap(({ pod }) => pod ?? []);
   // Observations keep only the labels of a Pod that are not reserved.
@@ -57,4 +58,14 @@ export function selectsOtherPods(o: Observed): boolean {
     selector.length === 0 ||
     selector.some(([label, value]) => (desired[label] ?? value) !== value || isAbsent(label, value))
   );
+}
+
+/** Whether the client Service exists, and leads to no member or to another port of them. */
+export function missesMembers(o: Observed): boolean {
+  const live = clientService(o);
+  const [wanted] = desiredClientService(clusterName(o), o.cluster.spec.service).spec?.ports ?? [];
+  const leadsToEtcd = live?.spec?.ports?.some(
+    ({ port, targetPort = port }) => port === wanted?.port && [wanted.targetPort, clientPort].includes(targetPort),
+  );
+  return live !== undefined && (selectsOtherPods(o) || leadsToEtcd !== true);
 }

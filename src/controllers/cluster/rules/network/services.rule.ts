@@ -3,7 +3,7 @@
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import type { Service } from '../../../../kube/objects.ts';
 import { formatList } from '../../../../values/sentence.ts';
-import { isToSelectServingLabel } from './client-service.ts';
+import { isToSelectServingLabel, missesMembers } from './client-service.ts';
 import { clusterName } from '../../assess/identity.ts';
 import {
   addedSelectors,
@@ -37,7 +37,8 @@ export const clusterServicesRule: Rule = {
       ...peers,
       ...client,
     ]);
-    return act && { ...act, isIndependent: true, lacks: namesMembers(o) ? [] : ['no refusal'] };
+    const lacks = namesMembers(o) ? [] : (['no refusal'] as const);
+    return act && { ...act, isIndependent: true, lacks, ...(missesMembers(o) && { endsOutage: true }) };
   },
 };
 

@@ -44,6 +44,8 @@ export interface Act extends VerdictMessages {
    * what `lacks` names.
    */
   readonly isIndependent?: true;
+  /** Clients cannot connect until the steps have their effect. So if admission overrides one, that is no mere warning. */
+  readonly endsOutage?: true;
 }
 
 /** A verdict that executes nothing. `wait` ends by itself; for `stalled` a person must act. */

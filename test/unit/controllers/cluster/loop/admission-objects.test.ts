@@ -10,6 +10,7 @@ import {
   serviceKind,
   type Kind,
   type KubeObject,
+  type Service,
 } from '../../../../../src/kube/objects.ts';
 import { admitsAll, mutating, refusing } from '../../../../support/fakes/admission.ts';
 import { editSpec, identityOf, listAll } from '../../../../support/loop/lifecycle.ts';
@@ -77,6 +78,20 @@ test('a budget that keeps no quorum holds back a growth, and the stall names the
   await run.passes(50);
   const plan = { kind: 'Stalled', message: expect.stringContaining('spec.minAvailable of PodDisruptionBudget shop') };
   expect(await run.status()).toMatchObject({ size: 3, plan });
+});
+
+test.each([
+  ['spec.ports', (spec: Service['spec']) => Object.assign(spec?.ports?.[0] ?? {}, { targetPort: 8080 })],
+  ['spec.selector', (spec: Service['spec']) => Object.assign(spec?.selector ?? {}, { mesh: 'on' })],
+])('a client Service that leads to no member stalls the cluster, and the stall names %s', async (field, change) => {
+  const policy = mutating(serviceKind, ({ metadata, spec }) => metadata?.name === 'shop-client' && change(spec));
+  const run = await UnderPolicy.create(policy);
+  await run.env.others.patch(serviceKind, { ...at, name: 'shop-client' }, { metadata: {} });
+  await run.passes(50);
+  const { phase, plan } = (await run.status()) ?? {};
+  expect([phase, plan?.message]).toEqual(['ActionNeeded', expect.stringContaining(field)]);
+  run.env.policy = admitsAll;
+  await run.untilSettled();
 });
 
 test('labels that Kubernetes refuses on one PVC reach all other objects', async () => {
