@@ -231,6 +231,7 @@ test/unit/controllers/cluster/loop/admission-pods.test.ts:
   - a patch that admission turns into a restart goes to one member at a time
   - no member stops for a patch if a webhook also denies its new Pod
   - a rollout stops if new Pods cannot get the label of the load balancer
+  - no patch gives a running member a deadline
 test/unit/controllers/cluster/rules/admission/restart.test.ts:
   - a patch restarts no voter that the quorum needs, and none beside another one
   - no healthy voter leaves while admission keeps all others out of the Service

@@ -202,3 +202,7 @@ export const imagesOf = ({ spec }: Pod): PodImages =>
  */
 export const restartedContainer = (before: PodImages, patched: Pod): string | undefined =>
   Object.entries(imagesOf(patched)).find(([name, image]) => image !== before[name])?.[0];
+
+/** Whether a patch gives the Pod another `activeDeadlineSeconds`: beside images, the one field that can stop it. */
+export const hasNewDeadline = (before: number | undefined, { spec }: Pod): boolean =>
+  (spec?.activeDeadlineSeconds ?? before) !== before;

@@ -11,7 +11,15 @@ import type { Endpoint } from '../../etcd/etcd.ts';
 import type { TLSProbeResult } from '../../etcd/tls-probe.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { imagesOf, podKind, restartedContainer, secretKind, type Pod, type Secret } from '../../kube/objects.ts';
+import {
+  hasNewDeadline,
+  imagesOf,
+  podKind,
+  restartedContainer,
+  secretKind,
+  type Pod,
+  type Secret,
+} from '../../kube/objects.ts';
 import { secretFieldText, encodeSecretData, keyPairOf } from '../../pki/secret-data.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import type { FailedCertificateTrial, MemberTlsProbe, ObservedCertificates } from './observed.ts';
@@ -262,7 +270,8 @@ export async function triggerKubeletSync(kube: Kube, members: readonly Pod[], no
     const patch = { metadata: { uid: pod.metadata?.uid ?? '', annotations: notes } };
     try {
       const patched = await kube.patch(podKind, at, { ...patch, dryRun: true });
-      if (restartedContainer(imagesOf(pod), patched) === undefined) await kube.patch(podKind, at, patch);
+      const endsPod = hasNewDeadline(pod.spec?.activeDeadlineSeconds, patched);
+      if (!endsPod && restartedContainer(imagesOf(pod), patched) === undefined) await kube.patch(podKind, at, patch);
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
     }

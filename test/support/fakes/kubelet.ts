@@ -347,7 +347,7 @@ export class FakeKubelet {
     if (this.now() >= etcdEndsAt) this.#etcd.stop(this.#sandboxes.get(uidOf(pod))?.ip ?? '');
     if (this.now() < podEndsAt) return;
     this.#sandboxes.delete(uidOf(pod));
-    this.#kube.remove(podKind, namespacedNameOf(pod));
+    if ((pod.metadata?.finalizers ?? []).length === 0) this.#kube.remove(podKind, namespacedNameOf(pod));
   }
 
   /** Undefined while the volume is being bound, or has no claim to be bound to. */

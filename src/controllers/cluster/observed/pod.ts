@@ -75,6 +75,9 @@ export interface PodFacts {
   readonly containerID?: string;
   /** Absent in dumps of older operators. */
   readonly images?: PodImages;
+  readonly activeDeadlineSeconds?: number;
+  /** The first finalizer of a terminating Pod. The operator sets none. */
+  readonly finalizer?: string;
   /** The Pod has a new image, and the kubelet has not ended the old container yet. */
   readonly changing?: true;
   /** A webhook replaced the image when the Pod was created. */
@@ -122,6 +125,7 @@ export function podFacts(pod: Pod): PodFacts {
     sidecars: sidecarFacts(pod),
     resources: resourceFacts(pod),
     proxyExceptions: proxyExceptionsOf(pod),
+    ...endFacts(pod),
     ...operatorMetadataFacts(pod),
     ...clientAuthFacts(pod),
     ...storageFacts(pod),
@@ -257,3 +261,9 @@ function isBeforeContainerStart(since: string | undefined, pod: Pod): boolean {
 }
 
 export const podAddressAndNode = (pod: Pod) => ({ ip: pod.status?.podIP, node: pod.spec?.nodeName });
+
+/** What others have set that ends the Pod, or keeps it from ending. */
+const endFacts = ({ metadata = {}, spec }: Pod) => ({
+  activeDeadlineSeconds: spec?.activeDeadlineSeconds,
+  finalizer: metadata.deletionTimestamp === undefined ? undefined : metadata.finalizers?.[0],
+});

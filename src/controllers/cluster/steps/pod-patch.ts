@@ -3,7 +3,7 @@
 import { annotations } from '../../../crd/labels.ts';
 import { isKubeRejection, isUnauthenticated, KubeError, PodPatchError } from '../../../errors.ts';
 import type { Kube, Patch } from '../../../kube/kube.ts';
-import { imagesOf, podKind, restartedContainer, type Pod } from '../../../kube/objects.ts';
+import { hasNewDeadline, imagesOf, podKind, restartedContainer, type Pod } from '../../../kube/objects.ts';
 import { etcdContainerName } from '../desired/container.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { PodFacts } from '../observed/pod.ts';
@@ -29,8 +29,12 @@ export function patchMemberPod(kube: Kube, o: Observed, ref: MemberPodRef, { met
     const notes = { ...metadata?.annotations, [annotations.formerContainer]: pod.containerID ?? '' };
     return send({ metadata: { ...patch.metadata, annotations: notes } }).then(unmarkIfUnchanged(kube, o, ref));
   }
-  const { images } = pod;
+  const { images, activeDeadlineSeconds } = pod;
   return send({ ...patch, dryRun: true }).then((patched) => {
+    if (hasNewDeadline(activeDeadlineSeconds, patched)) {
+      const message = `Kubernetes would end Pod ${ref.member} after an update of ${field}: admission sets activeDeadlineSeconds`;
+      throw new PodPatchError('Invalid', message, 'PatchRefused');
+    }
     const container = restartedContainer(images, patched);
     if (container === undefined) return send(patch);
     const cause = `admission changes the image of the container ${container}`;
@@ -63,7 +67,7 @@ export const podRefusalCause = ({ message }: KubeError): string =>
     .replace(/\.?(\n.*)?$/s, '')
     .slice(0, 500);
 
-type StartedPod = Pick<PodFacts, 'images' | 'containerID' | 'labels' | 'annotations'>;
+type StartedPod = Pick<PodFacts, 'images' | 'activeDeadlineSeconds' | 'containerID' | 'labels' | 'annotations'>;
 
 /** The Pod, if a container can be running in it and would start again. The kubelet reports a start late. */
 function startedPod({ members, retained }: Observed, { uid }: MemberPodRef): StartedPod | undefined {

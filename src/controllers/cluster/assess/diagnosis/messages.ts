@@ -27,7 +27,7 @@ export function memberProblem(o: Observed, m: ObservedMember): string {
 
 const serverMessages: Readonly<Record<Server['state'], (m: ObservedMember, diagnosis: Diagnosis) => string>> = {
   absent: noPodMessage,
-  terminating: ({ pod }) => `its Pod is being deleted${pod?.node === undefined ? '' : ` on ${pod.node}`}`,
+  terminating: terminatingMessage,
   waiting: (m, { server }) => (awaits(server, 'ticket') ? awaitingTicketMessage(m) : notRunningMessage(m)),
   blocked: notRunningMessage,
   exited: notRunningMessage,
@@ -38,6 +38,12 @@ const serverMessages: Readonly<Record<Server['state'], (m: ObservedMember, diagn
   ready: runningMessage,
   unknown: runningMessage,
 };
+
+function terminatingMessage({ pod }: ObservedMember): string {
+  const node = pod?.node === undefined ? '' : ` on ${pod.node}`;
+  const finalizer = pod?.finalizer === undefined ? '' : `, and has the finalizer ${pod.finalizer}`;
+  return `its Pod is being deleted${node}${finalizer}`;
+}
 
 /** Between two crashes, the last exit says more than the missing answer. */
 function runningMessage(m: ObservedMember, { server, health }: Diagnosis): string {

@@ -12,8 +12,9 @@ import {
   rewritesImages,
   type AdmissionPolicy,
 } from '../../../../support/fakes/admission.ts';
-import { editSpec, identityOf } from '../../../../support/loop/lifecycle.ts';
+import { editSpec, identityOf, listAll } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster } from '../../../../support/loop/loop-end.ts';
+import { at } from '../../../../support/loop/loop.ts';
 import { UnderPolicy } from '../../../../support/loop/under-policy.ts';
 
 const newLabel = { pod: { labels: { team: 'a' } } };
@@ -22,6 +23,9 @@ const refusesUpdates = refusing(podKind, ({ old }) => old !== undefined);
 /** Never gives the same image twice, as if each lookup of the tag found another digest. */
 const changesEachImage = mutating(podKind, ({ spec }, { old }) => {
   for (const container of old === undefined ? [] : (spec?.containers ?? [])) container.image = `m/${container.image}`;
+});
+const setsDeadline = mutating(podKind, ({ spec }, { old }) => {
+  if (old !== undefined) Object.assign(spec ?? {}, { activeDeadlineSeconds: 60 });
 });
 const never = { maintenance: { windows: [{ schedule: '0 3 1 7 *', duration: '1h' }] } };
 
@@ -177,4 +181,31 @@ test('a webhook that does not answer for a minute stalls a rollout', async () =>
   expect(await run.status()).toMatchObject({ phase: 'ActionNeeded', plan: { action } });
   run.env.policy = admitsAll;
   await run.untilSettled();
+});
+
+test('no running member gets a deadline from the patch of a label', async () => {
+  const run = await UnderPolicy.create(setsDeadline);
+  await editSpec(run.env, newLabel);
+  await run.untilSettled();
+  const pods = await listAll(run.env, podKind);
+  expect(pods.map(({ spec }) => spec?.activeDeadlineSeconds)).toEqual([undefined, undefined, undefined]);
+  expect((await run.pods()).map((pod) => pod.labels['team'])).toEqual(['a', 'a', 'a']);
+  expect(run.mostRestarting).toBe(1);
+});
+
+test('a finalizer that keeps the old Pod of a canary member is named, and is no fault of the spec', async () => {
+  const run = await UnderPolicy.create(admitsAll);
+  for (const { name } of await run.pods())
+    await run.env.others.patch(podKind, { ...at, name }, { metadata: { finalizers: ['example.com/scan'] } });
+  await editSpec(run.env, { pod: { priorityClassName: 'high' } });
+
+  const seen = new Set<string>();
+  for (let i = 0; i < 60; i += 1) {
+    await run.passes(1);
+    run.env.now += 20_000;
+    seen.add(JSON.stringify((await run.status())?.plan));
+  }
+  expect([...seen].filter((plan) => plan.includes('example.com/scan'))).not.toEqual([]);
+  expect([...seen].filter((plan) => /revert/i.test(plan))).toEqual([]);
+  expect(run.fewestServing).toBe(2);
 });
