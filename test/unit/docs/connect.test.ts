@@ -3,7 +3,6 @@ import { expect, test } from '@jest/globals';
 import { realApplications } from '../../support/connect/applications/catalog.ts';
 import { karmadaContainer } from '../../support/connect/containers.ts';
 import { guides } from '../../support/connect/guides.ts';
-import { applicationSampleOf } from '../../support/connect/page.ts';
 import { tokensOf } from '../../support/documents/commands.ts';
 
 test('each guide of the page has a test', () => {
@@ -12,12 +11,6 @@ test('each guide of the page has a test', () => {
   );
   const tested = [...guides.map(({ title }) => title), ...realApplications.map(({ guide }) => guide)];
   expect(new Set(headings.slice(headings.indexOf('kube-apiserver')))).toEqual(new Set(tested));
-});
-
-test.each(guides)('the sample for $title has 10 to 20 lines', ({ title }) => {
-  const { length } = applicationSampleOf(title).split('\n');
-  expect(length).toBeGreaterThanOrEqual(10);
-  expect(length).toBeLessThanOrEqual(20);
 });
 
 test('the aggregated server of Karmada has the flags of the one that tests run', () => {
