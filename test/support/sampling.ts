@@ -1,8 +1,8 @@
-// Samples the cases of slow tests, deterministically. WORLDS=few runs few of them, as `npm run check` and `npm test`
-// do. WORLDS=many runs a large selection, as Jest does without the variable. WORLDS=all runs all.
+// Samples the cases of slow tests, deterministically. WORLDS=few, the default, runs few of them. WORLDS=many runs a
+// large selection, as `npm test` does with `--extended`, `--all` or `--only`. WORLDS=all runs all.
 
 /** How many cases the slow tests run, from the environment variable WORLDS: `few`, `many` or `all`. */
-const sampleMode = process.env['WORLDS'];
+const sampleMode = process.env['WORLDS'] ?? 'few';
 /** Whether the slow tests run every case instead of a sample (WORLDS=all). */
 export const runsAllCases = sampleMode === 'all';
 

@@ -12,8 +12,6 @@ if (unknownArgs.length > 0) {
   process.exit(2);
 }
 
-// `npm test -- --all` and CI run more of what takes long.
-process.env['WORLDS'] ??= 'few';
 /** The numbers of passed and failed checks over all steps of `npm run check`. */
 const total = await runSteps(checkSteps(args.includes('--write')), (line) => console.log(line));
 console.log(formatSummary(total));

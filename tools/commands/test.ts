@@ -26,8 +26,8 @@ const printLine = (line: string) => console.log(line);
 process.stdout.on('error', () => undefined);
 /** The parsed command line of `npm test`. */
 const options = parseArgsOrExit(process.argv.slice(2));
-// As in `npm run check`.
-if (options.all !== true && options.extended !== true && options.only === undefined) process.env['WORLDS'] ??= 'few';
+// Jest inherits the variable. Without it, slow tests run few of their cases: see test/support/sampling.ts.
+if (options.all === true || options.extended === true || options.only !== undefined) process.env['WORLDS'] ??= 'many';
 const { steps: chosenSteps, skipped } = await orRefuse(() => prepare(options));
 /** The numbers of passed and failed tests over all steps of `npm test`. */
 const stepCounts = await runSteps(chosenSteps, printLine);

@@ -91,6 +91,7 @@ export const untestedCommands: Readonly<Record<string, string>> = {
   'npm ci': 'the first command of each fresh clone runs it',
   'npx jest ': 'runs a test itself',
   HOSTILE: 'runs a test itself',
+  WORLDS: 'runs a test itself',
   'npm pack': 'test/contract/packaging/package.test.ts does the same',
   'npm install --global ./': 'test/contract/packaging/package.test.ts does the same in a temporary folder',
   'kubectl apply --server-side -k "$(npm root': 'test/contract/packaging/package.test.ts applies the same folders',
