@@ -50,7 +50,7 @@ test/unit/agent/snapshot/take-snapshot.test.ts:
   - a snapshot that begins again has all writes from before
 test/contract/etcd/etcd-given.test.ts:
   - an open connection does not hide that new ones are refused
-test/unit/controllers/cluster/loop/unready.test.ts:
+test/unit/controllers/cluster/loop/membership/unready-members.test.ts:
   - a cluster without a Ready Pod is not Available
   - writes end with the quorum, and not with the last Ready Pod
   - a RecoverQuorum is void once the quorum was back, also without a Ready Pod
@@ -123,7 +123,7 @@ test/unit/controllers/certificates/users.test.ts:
   - auth.users gets no certificate with the name of an EtcdUser
 test/unit/controllers/cluster/steps/auth-steps.test.ts:
   - a password that changed since the look is read again
-test/unit/controllers/cluster/loop/auth.test.ts:
+test/unit/controllers/cluster/loop/auth/users-and-authentication.test.ts:
   - clients of a new cluster wait for authentication
   - members keep https while authentication is on
   - members keep client certificates while authentication is on, and the operator has no password
@@ -133,13 +133,13 @@ test/unit/controllers/cluster/loop/auth.test.ts:
   - a user is noted before it exists
   - passwords stay out of the record of a look
   - a user that the spec no longer lists loses its access also after the cluster was created again
-test/unit/controllers/cluster/loop/login.test.ts:
+test/unit/controllers/cluster/loop/auth/operator-login.test.ts:
   - members ask for certificates until the operator has its password
   - a user _operator of others never gets the role root with its password
   - a password that another object hands to an application is not that of the operator
-test/unit/controllers/cluster/loop/login-closed.test.ts:
+test/unit/controllers/cluster/loop/auth/change-to-passwords-only.test.ts:
   - members with certificates or restored data ask for certificates until authentication is on
-test/unit/controllers/cluster/loop/lockout.test.ts:
+test/unit/controllers/cluster/loop/auth/operator-lockout.test.ts:
   - restored data lets the operator in, whatever users it has
   - no Service sends clients without a certificate to a member that asks for one
   - a password that etcd has refused is sent at most once a minute
@@ -148,7 +148,7 @@ test/unit/controllers/cluster/rules/auth/login.test.ts:
   - a member that has let the operator in restarts only while all voters are healthy
 test/unit/controllers/cluster/rules/auth/lockout.test.ts:
   - a restart that lets the operator in costs neither quorum nor data in memory
-test/unit/controllers/cluster/loop/passwords.test.ts:
+test/unit/controllers/cluster/loop/auth/passwords.test.ts:
   - on a cluster that clients use, all users have their passwords before authentication is on
   - a password that 0.1.0 has set without its line break stays so
 test/unit/controllers/cluster/report/backed-up.test.ts:
@@ -173,7 +173,7 @@ test/unit/controllers/cluster/assess/starts.test.ts:
   - a compaction for a hash gives up at most two revisions, and none that the recorder needs
   - a member without any check neither leads nor feeds a learner
   - a comparison that cannot be made does not leave a working quorum without clients
-test/unit/controllers/cluster/loop/starts.test.ts:
+test/unit/controllers/cluster/loop/integrity/comparison-at-start.test.ts:
   - each start on old data is compared, whatever the check of etcd says
   - a rollout waits for the comparison of the last start
   - an operator upgrade closes no gate and starts no hash
@@ -184,10 +184,10 @@ test/unit/controllers/cluster/rules/outages/emptied-disks.test.ts:
   - starts on an empty disk do not begin the time of the spec again
   - an early failure to start does not make a member lost
   - a member that is ready has its data
-test/unit/controllers/cluster/loop/evictions.test.ts:
+test/unit/controllers/cluster/loop/rollout/evictions.test.ts:
   - the other members serve when a counted Pod is deleted
   - the operator soon repeats an eviction that the PodDisruptionBudget refused
-test/unit/controllers/cluster/loop/fence-on-retry.test.ts:
+test/unit/controllers/cluster/loop/standby/fence-on-retry.test.ts:
   - what is about to be done is written under the resourceVersion that was read
 test/unit/controllers/cluster/observe/image-pod.test.ts:
   - a check that still runs has no result yet
@@ -196,18 +196,18 @@ test/unit/controllers/cluster/assess/running-timers.test.ts:
 test/unit/controllers/cluster/observe/join.test.ts:
   - a member whose image is possibly missing is not ready to start
   - a foreign Pod with the name of a member is not the member
-test/unit/controllers/cluster/loop/announcement.test.ts:
+test/unit/controllers/cluster/loop/membership/late-announcement.test.ts:
   - a learner that waits for its announcement is not removed, whatever the election timeout
   - a new voter that never serves stops counting towards the tolerated failures
 test/contract/etcd/etcd-announcement.test.ts:
   - the metrics of another member do not show that a learner has caught up
 test/unit/controllers/cluster/rules/membership/learner-restart.test.ts:
   - a learner in memory or beside a voter with other data is not restarted for its tokens
-test/unit/controllers/cluster/loop/early-patch.test.ts:
+test/unit/controllers/cluster/loop/recovery/quorum-lost-on-early-patch.test.ts:
   - a recovery on an early patch of 3.4 skips revisions
   - an image that nobody has asked for never keeps a recovery from its end
   - a recovery runs no other image than the one that a digest pins
-test/unit/controllers/cluster/loop/grants.test.ts:
+test/unit/controllers/cluster/loop/auth/grants.test.ts:
   - an EtcdUser that the operator cannot list has not gone
   - an EtcdUser of the source keeps its login after a takeover
   - no EtcdUser gets anything while authentication is off
@@ -216,18 +216,18 @@ test/unit/controllers/cluster/loop/grants.test.ts:
   - a refused EtcdUser gets no new permission
   - the user of an EtcdUser goes also if only a snapshot knows it
   - nothing is granted in a namespace that is being deleted
-test/unit/controllers/cluster/loop/grants-passwords.test.ts:
+test/unit/controllers/cluster/loop/auth/grants-passwords.test.ts:
   - a replacement never ends the password that the Secret has
   - a replaced password of an EtcdUser never returns
   - a new etcd cluster gets the passwords of EtcdUsers again
   - no password follows from a seed that anybody can guess
 test/unit/controllers/cluster/rules/auth/grants.test.ts:
   - no user of an EtcdUser is added over http, or between 3.4 and 3.5
-test/unit/controllers/cluster/loop/images.test.ts:
+test/unit/controllers/cluster/loop/versions/image-check.test.ts:
   - the only voter is replaced only after its image is checked
-test/unit/controllers/cluster/loop/large-database.test.ts:
+test/unit/controllers/cluster/loop/membership/learner-with-large-database.test.ts:
   - a learner that copies a large database is not replaced
-test/unit/controllers/cluster/loop/admission-pods.test.ts:
+test/unit/controllers/cluster/loop/admission/pod-patches.test.ts:
   - a patch that admission turns into a restart goes to one member at a time
   - no member stops for a patch if a webhook also denies its new Pod
   - a rollout stops if new Pods cannot get the label of the load balancer
@@ -237,67 +237,67 @@ test/unit/controllers/cluster/rules/admission/restart.test.ts:
   - no healthy voter leaves while admission keeps all others out of the Service
 test/unit/controllers/certificates/overrides.test.ts:
   - a new certificate restarts no member
-test/unit/controllers/cluster/loop/policies.test.ts:
+test/unit/controllers/cluster/loop/admission/policies-and-quotas.test.ts:
   - the only voter is never the trial of an image
   - no member is the trial of a downgrade
   - a full node has 30 s to make room for the check of an image
   - behind a webhook that replaces images, a new image needs a new Pod
-test/unit/controllers/cluster/loop/quorum-lost-users.test.ts:
+test/unit/controllers/cluster/loop/recovery/quorum-lost-with-users.test.ts:
   - after a loss of quorum, users that the spec no longer lists are still removed
-test/unit/controllers/cluster/loop/quorum-lost.test.ts:
+test/unit/controllers/cluster/loop/recovery/quorum-lost.test.ts:
   - a volume that exists without its PVC is not lost
   - the log of a member is read again after the next loss of quorum
-test/unit/controllers/cluster/loop/recovery-lost-volumes.test.ts:
+test/unit/controllers/cluster/loop/recovery/volume-lost-during-recovery.test.ts:
   - a new member that lost its volume before its start gets another one
   - a recovery that has lost its last volume returns to the old cluster ID, so that a backup can be restored
   - a recovered member that lost its volume after its start is replaced under another name
   - a copy that runs is not ended for the loss of its source, and its PVC is never deleted
   - the Pod that keeps the last PVCs of a recovery from their deletion is not deleted, also if it has failed, has not begun or is outdated
-test/unit/controllers/cluster/loop/recovery-waits.test.ts:
+test/unit/controllers/cluster/loop/recovery/early-recover-quorum.test.ts:
   - an operation that waits stops no member while a volume can come back
   - an operation from the time with a quorum never recovers a cluster
-test/unit/controllers/cluster/loop/resize.test.ts:
+test/unit/controllers/cluster/loop/rollout/resize-in-place.test.ts:
   - no member restarts for resources that the namespace refuses
-test/unit/controllers/cluster/loop/created-again.test.ts:
+test/unit/controllers/cluster/loop/operator/recreated-objects.test.ts:
   - the data of a deleted EtcdSnapshot is not restored for a later one with its name
   - the snapshot of another cluster never stands for the one before an upgrade
-test/unit/controllers/cluster/loop/same-name.test.ts:
+test/unit/controllers/cluster/loop/recovery/recreated-operations.test.ts:
   - a Restore that is applied again under the same name never restores what the deleted one asked for
   - no operation reports the recovery of a deleted one with the same name as its own
   - a Restore that an older operator has noted by name finishes without a second download
-test/unit/controllers/cluster/loop/restore-in-place.test.ts:
+test/unit/controllers/cluster/loop/recovery/restore-in-place.test.ts:
   - an operation replaces only the etcd cluster that it names
   - an etcd cluster whose data was replaced never comes back
   - the restored PVC belongs to no member while old members serve
   - a restore in place waits for a valid spec
   - no new member of a restore in place has a ticket while an old member has a Pod
-test/unit/controllers/cluster/loop/prepared-members.test.ts:
+test/unit/controllers/cluster/loop/recovery/prepared-members.test.ts:
   - a Pod that shares its PVC with a restore Pod gets only the node of that Pod
   - a restore in place stops no old member while the Pod of the restored one starts, or cannot start
   - a restore in place stops no serving member while a change of the spec fails on its canary
   - prepared members keep no room or quota from a restore or from an old member
   - a member that has started is never deleted as a prepared one
-test/unit/controllers/cluster/loop/restore-settings.test.ts:
+test/unit/controllers/cluster/loop/recovery/restore-settings.test.ts:
   - a restore in place gives its members no edit that is unproven, while clients can write
   - a restore in place stops no serving member while a container of a new one cannot be created
   - a restore in place stops no serving member while a certificate has expired
   - a corrected spec reaches a first member of a restore that does not come to serve
-test/unit/controllers/cluster/loop/noted-roles.test.ts:
+test/unit/controllers/cluster/loop/membership/roles-without-quorum.test.ts:
   - a recovery counts a member as a voter from its promotion on
   - no policy continues with the data of a learner that has got a new Pod
-test/unit/controllers/cluster/loop/restored-pods.test.ts:
+test/unit/controllers/cluster/loop/recovery/restored-pods.test.ts:
   - restored Pods of old members do not run beside the cluster
   - no member is deleted as a restored copy
-test/unit/controllers/cluster/loop/restore-waits.test.ts:
+test/unit/controllers/cluster/loop/recovery/restore-waits-for-snapshot.test.ts:
   - a cluster does not start with an older snapshot while a newer one is being found
   - a cluster does not start with an older snapshot while newer ones are still coming back
-test/unit/controllers/cluster/loop/restore.test.ts:
+test/unit/controllers/cluster/loop/recovery/restore-new-cluster.test.ts:
   - a cluster that waits for its snapshot does not start empty
-test/unit/controllers/cluster/loop/set-back.test.ts:
+test/unit/controllers/cluster/loop/rollout/reverted-spec.test.ts:
   - a member that fails with another version gets the earlier one back
   - a spec that nobody ran reaches only one member
   - a learner that cannot start blocks no change
-test/unit/controllers/cluster/loop/versions.test.ts:
+test/unit/controllers/cluster/loop/versions/upgrade-and-downgrade.test.ts:
   - 3.7 starts only after a raft snapshot, which replaces the log of 3.5
   - a downgrade is enabled in etcd before the first member changes
   - no member is replaced during a downgrade
@@ -322,7 +322,7 @@ test/unit/controllers/cluster/assess/medium.test.ts:
   - members on another medium are replaced
   - the plan says why a replacement waits
   - no cluster with data in memory is hibernated
-test/unit/controllers/cluster/loop/memory-down.test.ts:
+test/unit/controllers/cluster/loop/versions/downgrade-in-memory.test.ts:
   - during a downgrade, no Pod in memory is replaced
   - the same for a restart that an EtcdOperation asks for
   - a change never ends a Pod with data in memory
@@ -333,7 +333,7 @@ test/unit/controllers/cluster/observe/observe.test.ts:
   - a PVC gets its labels back, so that a later cluster with the same name finds the data
 test/unit/controllers/cluster/observe/observed-facts.test.ts:
   - an old result of the probes is recognized
-test/unit/controllers/cluster/loop/only-volume.test.ts:
+test/unit/controllers/cluster/loop/storage/single-member-volume.test.ts:
   - no member is replaced for a volume that can grow
   - no member is replaced for a volume that cannot grow, with updatePolicy InPlace
 test/unit/controllers/cluster/assess/placement.test.ts:
@@ -342,7 +342,7 @@ test/unit/controllers/cluster/assess/placement.test.ts:
 test/unit/controllers/cluster/plan.test.ts:
   - what is refused does not hold up those who mend
   - a quiet rule does not act while something that it needs is missing
-test/unit/controllers/cluster/loop/reused-reads.test.ts:
+test/unit/controllers/cluster/loop/operator/reused-reads.test.ts:
   - kinds that an observation has reused are read again before an act
 test/unit/controllers/cluster/reconcile.test.ts:
   - 'an act needs live reads: a remembered view is good enough to stay settled only'
@@ -350,7 +350,7 @@ test/unit/controllers/cluster/reconcile.test.ts:
   - a look longer ago than a minute says nothing of now
 test/unit/controllers/cluster/report/report.test.ts:
   - the size in the spec is never lower than the volumes of the voters
-test/unit/controllers/cluster/loop/restart.test.ts:
+test/unit/controllers/cluster/loop/rollout/requested-restart.test.ts:
   - an operation that is complete or deleted restarts nothing
 test/contract/etcd/etcd-tokens.contract.ts:
   - after any restore or recovery, an old simple token is refused at once
@@ -393,7 +393,7 @@ test/unit/controllers/cluster/rules/storage/defragmentation.test.ts:
   - unused space is no reason for a restart outside of the windows
   - data in memory is not lost for unused space
   - an operation that is possibly refused does not begin
-test/unit/controllers/cluster/loop/space.test.ts:
+test/unit/controllers/cluster/loop/storage/database-full.test.ts:
   - a full database does not wait for a snapshot
 test/unit/controllers/cluster/rules/storage/defragmenting.test.ts:
   - a member that defragments is not down
@@ -552,12 +552,12 @@ test/simulation/earlier-cluster.test.ts:
   - no cluster starts empty beside PVCs or Pods of an earlier one, unless the spec says Ignore
   - copies are never adopted, and a recovery takes only usable copies of one cluster
   - a Pod through which a backup tool restores a volume is not deleted
-test/unit/controllers/cluster/loop/namespace-restore.test.ts:
+test/unit/controllers/cluster/loop/recovery/namespace-restore.test.ts:
   - of several copies, the one with the longest log decides
   - copies from before a recovery are never used again
 test/contract/etcd/copied-volume.test.ts:
   - the copy of a learner, and an incomplete copy, are no source of a recovery
-test/e2e/namespace-restore.ts:
+test/e2e/recovery/namespace-restore.ts:
   - a member's Pod starts no etcd in another namespace
 test/unit/controllers/history/created-again.test.ts:
   - a copied agent does nothing
@@ -579,7 +579,7 @@ test/unit/controllers/cluster/rules/rollout/correction.test.ts:
   - no voter restarts for a correction beside a canary that fails
   - a correction deletes no Pod with data in memory
   - a member that exceeds its memory limit is not replaced by one with the same limit
-test/unit/controllers/cluster/loop/corrections.test.ts:
+test/unit/controllers/cluster/loop/rollout/wrong-spec-corrected.test.ts:
   - the second member stops only when the kubelet has reported the first as ready
   - a voter that serves stays until its successor with another spec serves
 test/unit/controllers/cluster/rules/rollout/rollout-down.test.ts:
@@ -682,11 +682,11 @@ test/unit/controllers/cluster/steps/steps.test.ts:
 test/unit/controllers/cluster/assess/timers.test.ts:
   - what is seen while paused does not count
   - what was not seen at one look begins anew
-test/unit/controllers/cluster/loop/tls-steps.test.ts:
+test/unit/controllers/cluster/loop/tls/next-pod-settings.test.ts:
   - at most one member listens elsewhere than the list says
   - at most one member listens elsewhere after all Pods are lost
   - a Pod with TLS waits for its CAs
-test/unit/controllers/cluster/loop/tls.test.ts:
+test/unit/controllers/cluster/loop/tls/enable-disable-and-rotate.test.ts:
   - members do not restart when another CA issues certificates
   - members are seen to show a new certificate before they forget the former CA
   - a CA that somebody wrote into its Secret issues nothing before every member trusts it
@@ -858,7 +858,7 @@ test/unit/controllers/schedule/clocks.test.ts:
   - a snapshot that is dated in the future expires no other, and hides no failure
   - retention keeps the highest revision of each etcd cluster
   - retention deletes only what has expired by both clocks
-test/unit/controllers/cluster/loop/clocks.test.ts:
+test/unit/controllers/cluster/loop/operator/wrong-clock.test.ts:
   - a wait in the status does not begin in the future
 test/unit/values/retention.test.ts:
   - retention keeps the newest snapshot of each etcd cluster
@@ -866,7 +866,7 @@ test/unit/values/retention.test.ts:
   - retention deletes nothing in an unknown time zone
 test/unit/agent/restore/require-auth.test.ts:
   - data without authentication never becomes that of a member whose cluster has tenants
-test/unit/controllers/cluster/loop/tenants.test.ts:
+test/unit/controllers/cluster/loop/auth/tenants.test.ts:
   - authentication stays on until the users of other namespaces have gone
   - no restore turns authentication off while delegations or certificates of tenants exist
   - a restore begins again if delegations come after its data was checked
@@ -936,7 +936,7 @@ test/contract/history/etcd-recovery-targets.contract.ts:
   - an outage of the store never shortens a restore
   - a revision that came after the operation never replaces the data
   - an alarm in the snapshot drops no write of the history
-test/unit/controllers/cluster/loop/overlapping-actions.test.ts:
+test/unit/controllers/cluster/loop/recovery/overlapping-actions.test.ts:
   - a restored member is never rolled back to the version of the old members
   - a restore of the newest data never claims all writes from a minority of the volumes
   - the PVC of a member that was removed earlier is not advised for a recovery
@@ -960,10 +960,10 @@ test/unit/agent/restore/plain-file.test.ts:
   - a plain file that is cut, or has a wrong digest, is refused
 test/contract/crd/crd-restore.test.ts:
   - a restore in place to a moment always skips revisions
-test/unit/controllers/cluster/loop/last-recovery-target.test.ts:
+test/unit/controllers/cluster/loop/recovery/last-recovery-target.test.ts:
   - a cluster that goes back to the moment of its start always skips revisions
   - a cluster that goes back to its origin gets no later writes of another cluster
-test/unit/controllers/cluster/loop/point-in-time-recovery.test.ts:
+test/unit/controllers/cluster/loop/recovery/point-in-time-recovery.test.ts:
   - a restore that will run is not reported as refused
   - the policy Snapshot restores nothing while a lost member still has a volume
   - after a takeover, the operator restores the old cluster only if a person asks
@@ -974,7 +974,7 @@ test/unit/controllers/cluster/loop/point-in-time-recovery.test.ts:
 test/unit/crd/access.test.ts:
   - An EtcdUser gets no key outside of its delegation. Ranges count by bytes, with the end outside.
   - From another namespace, a cluster that does not exist gives the same answer as one that delegates nothing.
-test/unit/controllers/cluster/loop/replaced.test.ts:
+test/unit/controllers/cluster/loop/standby/fenced-source.test.ts:
   - the operator never ends the fence of a switch, also not while it cannot read the roles
   - the alarm CORRUPT without the role of a fence is real corruption
   - a cluster from which another one has taken over starts no member again
@@ -1043,7 +1043,7 @@ test/contract/standby/etcd-fence.contract.ts:
   - no call of an earlier attempt ends the fence of a later one
 test/unit/agent/history/fence.test.ts:
   - a copy never gets the role of a fence
-test/unit/controllers/cluster/loop/standby.test.ts:
+test/unit/controllers/cluster/loop/standby/follow-source.test.ts:
   - the members of a copy elect no leader, and are in no Service for clients
   - no rule about quorum, recovery, restores, space, users or members is asked for a copy
   - no two feeders have the same number
@@ -1056,9 +1056,9 @@ test/unit/controllers/cluster/rules/standby/feeder.test.ts:
   - a feeder that ran out of memory gets a successor at once while the source is fenced
   - an upgrade of the operator costs a copy neither its snapshot nor the connection to its fenced source
   - an outdated feeder does not stay at a source with an early patch of 3.4
-test/unit/controllers/cluster/loop/standby-users.test.ts:
+test/unit/controllers/cluster/loop/standby/users-after-takeover.test.ts:
   - after a takeover, clients without a certificate get in, and no member restarts
-test/unit/controllers/cluster/loop/beside-standby.test.ts:
+test/unit/controllers/cluster/loop/standby/backups-wait-for-takeover.test.ts:
   - a copy accepts no operation but Switch, and gives no snapshot and no history
 test/unit/controllers/cluster/rules/check/faults.test.ts:
   - a test ends a leader only while at least three voters all serve, with their data on disks
@@ -1072,7 +1072,7 @@ test/unit/controllers/operation/loop-check.test.ts:
 test/contract/etcd/check.contract.ts:
   - the operator deletes no key but those of tests, and at most 1,000 in one request
   - the agent of a test writes to no other cluster
-test/unit/controllers/cluster/loop/switch.test.ts:
+test/unit/controllers/cluster/loop/standby/cutover.test.ts:
   - the phase is in the status before the feeder gets its order, and the finalizer before the fence
   - each PVC has the note TakenOver before the promotion
   - no client is let in before the members have taken over
@@ -1080,11 +1080,11 @@ test/unit/controllers/cluster/loop/switch.test.ts:
   - a switch is taken back after 10 s
   - a switch is complete only when the source no longer answers
   - a Service that has moved stays with the members, and outlives the old EtcdCluster
-test/unit/controllers/cluster/loop/switch-losses.test.ts:
+test/unit/controllers/cluster/loop/standby/data-loss-during-cutover.test.ts:
   - a switch is taken back also after the loss of PVCs
   - a takeover passes over a member only if its data is lost
   - after the loss of most members in a takeover, the status offers the source only if no client was let in
-test/unit/controllers/cluster/loop/switch-services.test.ts:
+test/unit/controllers/cluster/loop/standby/source-services.test.ts:
   - a Service that the operator is not allowed to change stops the switch before the fence
   - an old Pod that the operator is not allowed to delete stops the switch before the fence
   - a Service that is added after the takeover does not move while it selects Pods of others
@@ -1147,7 +1147,7 @@ test/contract/standby/standby-source.test.ts:
   - the password of a source goes over https if any of its URLs has https
 test/unit/agent/standby/feeder-parts.test.ts:
   - only a client with the key gets the base, and gives orders
-test/unit/controllers/cluster/loop/network-policy.test.ts:
+test/unit/controllers/cluster/loop/network/network-policy.test.ts:
   - a new cluster gets no Pod before its NetworkPolicy exists
   - a NetworkPolicy that cannot be read or written stops no repair
   - the operator neither changes nor deletes a foreign NetworkPolicy
@@ -1157,14 +1157,14 @@ test/unit/controllers/cluster/loop/network-policy.test.ts:
   - the operator is ready without the permissions for NetworkPolicies
 test/unit/controllers/cluster/rules/network/network-policy.test.ts:
   - a refused NetworkPolicy does not prolong a cutover
-test/unit/controllers/cluster/loop/network-policy-access.test.ts:
+test/unit/controllers/cluster/loop/network/network-policy-access.test.ts:
   - an empty list of the NetworkPolicy admits nobody
   - the NetworkPolicy does not separate meshed members, and opens their tunnel ports to nobody else
   - clients and delegated namespaces get only the client port
   - a wildcard delegation admits only namespaces with an accepted EtcdUser
   - peer and feeder ports admit only the Pods of the cluster and of the operator
   - a tenant keeps its network access while EtcdUsers cannot be listed
-test/unit/controllers/cluster/loop/idle.test.ts:
+test/unit/controllers/cluster/loop/operator/idle-cost.test.ts:
   - a rest ends when an answer of a member differs
   - no cluster rests beyond a time at which its plan changes
   - no cluster rests while it has an object that no watch reports
@@ -1199,11 +1199,11 @@ test/unit/agent/replay/from-backup.test.ts:
   - only acceptLoss restores a backup with missing objects
   - segments without an index are not left out silently
   - a late marker does not hide the newest hour
-test/unit/controllers/cluster/loop/from-backup.test.ts:
+test/unit/controllers/cluster/loop/recovery/bootstrap-from-backup.test.ts:
   - the policy Required never starts empty
   - an error of the store never starts a cluster empty
   - an empty folder says nothing about another one
-test/unit/controllers/cluster/loop/token-type.test.ts:
+test/unit/controllers/cluster/loop/auth/token-type.test.ts:
   - members never mix simple tokens and JWT
 test/unit/controllers/operation/usage.test.ts:
   - only status.usage has names of keys
@@ -1218,14 +1218,14 @@ test/unit/controllers/cluster/steps/restore-pod-exit.test.ts:
 test/unit/agent/replay/choose-wrong-clock.test.ts:
   - a future date does not put a snapshot after another etcd cluster
   - a late completion time does not make a recorded snapshot of an earlier timeline the newest data
-test/unit/controllers/cluster/loop/stale-alarm.test.ts:
+test/unit/controllers/cluster/loop/integrity/stale-alarm.test.ts:
   - the stale alarm of one member does not make a restore of the newest data drop writes
-test/unit/controllers/cluster/loop/stuck-member.test.ts:
+test/unit/controllers/cluster/loop/degraded/stuck-member.test.ts:
   - the PVC of a member that was replaced as stuck is kept
   - restarts of stuck members are rate-limited across clusters
 test/unit/controllers/cluster/rules/degraded/stuck-member.test.ts:
   - a stuck member whose PVC is being deleted is not restarted
-test/unit/controllers/cluster/loop/withdrawal.test.ts:
+test/unit/controllers/cluster/loop/membership/withdrawal-from-service.test.ts:
   - a drain stops no second member beside one that is withdrawn for its restart
   - withdrawals and a drain together leave a member in the Service
   - a pause leaves no withdrawn member out of the Service
@@ -1239,7 +1239,7 @@ test/unit/controllers/cluster/rules/membership/rebalance.test.ts:
   - a repair never waits for the new member of a rebalancing attempt
   - the learner of a rebalancing attempt keeps no room that a voter needs
   - no member is rebalanced beside a voter that is down, or outside a maintenance window
-test/unit/controllers/cluster/loop/rebalance.test.ts:
+test/unit/controllers/cluster/loop/membership/rebalance.test.ts:
   - a refused rebalancing attempt ends, and stalls nothing
 test/unit/controllers/cluster/rules/outages/dead-node.test.ts:
   - the out-of-service taint is not advised for data in memory, or without a sign of a dead node
@@ -1261,7 +1261,7 @@ test/unit/controllers/cluster/rules/outages/slow-starts.test.ts:
   - a Pod that waits for Kubernetes is no reason to revert the spec
 test/unit/controllers/cluster/rules/outages/hidden-outages.test.ts:
   - no voter that runs is restarted or removed for lack of DNS
-test/unit/controllers/cluster/loop/load-balancer.test.ts:
+test/unit/controllers/cluster/loop/network/load-balancer.test.ts:
   - a member whose readiness gate is closed is no endpoint of a load balancer
   - no planned stop comes before a load balancer has followed
 test/unit/controllers/cluster/rules/network/serving.test.ts:
@@ -1274,7 +1274,7 @@ test/unit/controllers/snapshot/failing-deletions.test.ts:
   - a PVC with the same name and another UID is not gone
   - Pods that wait for one PVC hold up no deletion in another store
   - failing deletions retry one at a time, and in turn
-test/unit/controllers/cluster/loop/shrink.test.ts:
+test/unit/controllers/cluster/loop/storage/shrink.test.ts:
   - only a recorded lowering of the size shrinks volumes
   - old members keep their quota and Pod while volumes shrink
   - no member gets a smaller volume unless its quota is twice the database file

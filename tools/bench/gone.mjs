@@ -6,12 +6,12 @@
  * @type {ReadonlyMap<string, string>}
  */
 export const goneBenchmarks = new Map([
-  ['outage', 'test/e2e/cold-start.ts'],
-  ['tls', 'test/e2e/tls.ts'],
-  ['versions', 'test/e2e/versions.ts'],
+  ['outage', 'test/e2e/lifecycle/cold-start.ts'],
+  ['tls', 'test/e2e/tls/enable-disable-and-rotate.ts'],
+  ['versions', 'test/e2e/versions/upgrade-and-downgrade.ts'],
   ['planner', 'test/simulation'],
-  ['corruption', 'test/e2e/corrupt.ts'],
-  ['status', 'test/e2e/member-stopped.ts'],
-  ['quorum', 'test/e2e/quorum-lost.ts'],
-  ['space', 'test/e2e/database-full.ts'],
+  ['corruption', 'test/e2e/integrity/corrupt-members.ts'],
+  ['status', 'test/e2e/degraded/frozen-leader.ts'],
+  ['quorum', 'test/e2e/recovery/quorum-lost.ts'],
+  ['space', 'test/e2e/storage/database-full.ts'],
 ]);

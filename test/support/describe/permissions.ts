@@ -1,4 +1,4 @@
-// Missing permissions. test/unit/controllers/cluster/loop/permissions.test.ts tests each verb.
+// Missing permissions. test/unit/controllers/cluster/loop/operator/missing-permissions.test.ts tests each verb.
 import { podKind } from '../../../src/kube/objects.ts';
 import type { Situation } from './situation.ts';
 

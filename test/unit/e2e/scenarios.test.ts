@@ -7,7 +7,9 @@ const folder = new URL('../../e2e/', import.meta.url);
 
 test('every file with scenarios is in the list', async () => {
   const list = await readFile(new URL('scenarios.ts', folder), 'utf8');
-  const files = (await readdir(folder)).filter((file) => file.endsWith('.ts') && file !== 'scenarios.ts');
+  const files = (await readdir(folder, { recursive: true })).filter(
+    (file) => file.endsWith('.ts') && file !== 'scenarios.ts',
+  );
   expect(files.filter((file) => !list.includes(`'./${file}'`))).toEqual([]);
 });
 

@@ -14,7 +14,7 @@ test('each file is in exactly one step', () => {
 
 test.each([
   ['test/simulation/states.test.ts', 'controllers'],
-  ['test/unit/controllers/cluster/loop/members.test.ts', 'controllers'],
+  ['test/unit/controllers/cluster/loop/membership/join-and-leave.test.ts', 'controllers'],
   ['test/unit/controllers/snapshot/controller.test.ts', 'unit'],
   ['test/unit/controllers/runtime/liveness.test.ts', 'unit'],
   ['test/unit/etcd/quorum.test.ts', 'unit'],

@@ -1,0 +1,79 @@
+// A cluster with snapshots alone is lost, and comes back by its manifest: empty without `fromBackup`, then by the
+// plugin, and then by itself.
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { apiVersion, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
+import { applyCluster, deleteCluster, untilCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
+import { etcdctl } from '../../support/e2e/etcdctl.ts';
+import { memberClaims } from '../../support/e2e/members.ts';
+import { createS3Credentials, startS3 } from '../../support/e2e/s3.ts';
+import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { until } from '../../support/e2e/wait.ts';
+import { fromSources, pluginIn, says } from '../plugin/status-and-report.ts';
+
+export const lostCluster: Scenario = {
+  name: 'lost-cluster',
+  level: 'full',
+  group: 'namespace',
+  onlyLocal: true,
+  async run(run) {
+    const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
+    run.atEnd(() => rm(folder, { recursive: true }));
+    await Promise.all([fromSources(folder), createS3Credentials(run)]);
+    const etcdc = pluginIn(run, folder);
+    const spec = {
+      size: 1,
+      backup: { destination: await startS3(run) },
+      storage: { retention: { whenDeleted: 'Delete' } },
+    } as const;
+    await writeFile(
+      join(folder, 'etcd.json'),
+      JSON.stringify({ apiVersion, kind: 'EtcdCluster', metadata: { name: 'etcd' }, spec }),
+    );
+    await applyCluster(run, 'etcd', spec);
+    const { clusterID = '' } = (await waitUntilSettled(run, 'etcd')).status ?? {};
+    await etcdctl(run, 'svc/etcd-client', 'put', 'price', 'seven');
+    await etcdc('snapshot', 'etcd', '--wait');
+
+    await lose(run);
+    await applyCluster(run, 'etcd', spec);
+    const schedule: object = {
+      metadata: { name: 'yearly', namespace: run.namespace },
+      spec: { clusterName: 'etcd', schedule: '0 0 1 1 *', immediate: true },
+    };
+    await run.api.create(etcdSnapshotSchedules, schedule);
+    await untilPlanHas(run, `--cluster-id ${clusterID} --in-place`);
+
+    await lose(run);
+    says(await etcdc('backups', '-f', 'etcd.json'), clusterID, 'yearly');
+    await run.kubectl(['delete', `--namespace=${run.namespace}`, `${etcdSnapshotSchedules.plural}/yearly`]);
+    await etcdc('restore', '-f', 'etcd.json', '--cluster-id', clusterID);
+    // As a GitOps tool does meanwhile.
+    await run.kubectl(['apply', `--namespace=${run.namespace}`, `--filename=${join(folder, 'etcd.json')}`]);
+    await expectData(run);
+    await etcdc('snapshot', 'etcd', '--wait');
+
+    await lose(run);
+    await applyCluster(run, 'etcd', { ...spec, bootstrap: { fromBackup: { policy: 'Required' } } });
+    await expectData(run);
+  },
+};
+
+async function expectData(run: ScenarioRun): Promise<void> {
+  await waitUntilSettled(run, 'etcd');
+  says(await etcdctl(run, 'svc/etcd-client', 'get', 'price'), 'seven');
+}
+
+const untilPlanHas = (run: ScenarioRun, text: string) =>
+  untilCluster(run, 'etcd', `to say ${text}`, ({ status }) => {
+    const seen = JSON.stringify(status?.plan ?? {});
+    return seen.includes(text) ? { is: true } : { seen };
+  });
+
+async function lose(run: ScenarioRun): Promise<void> {
+  await deleteCluster(run, 'etcd');
+  await until('the volumes to be deleted', async () =>
+    (await memberClaims(run, 'etcd')).length === 0 ? { is: true } : { seen: 'a PVC' },
+  );
+}

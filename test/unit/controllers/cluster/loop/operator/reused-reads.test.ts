@@ -1,0 +1,82 @@
+// After a change, the operator reads only the changed kind again. Before an act, it reads the other kinds too.
+import { expect, test } from '@jest/globals';
+import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
+import { KubeError } from '../../../../../../src/errors.ts';
+import {
+  claimKind,
+  nodeKind,
+  podKind,
+  serviceKind,
+  type Kind,
+  type KubeObject,
+} from '../../../../../../src/kube/objects.ts';
+import { createSettled, editSpec } from '../../../../../support/loop/lifecycle.ts';
+import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
+
+const settled = new TestEnv();
+await createSettled(settled, { size: 3 });
+
+/** An operator that has just read all objects. */
+async function start() {
+  const env = new TestEnv(settled);
+  const operator = new TestOperator(env, undefined, { hears: true });
+  for (let n = 0; n < 3; n += 1) await operator.pass();
+  /** Reconciles after watch events of only these kinds. Resolves to the requests, such as `list Pod`. */
+  const passAfter = async (...kinds: Kind<KubeObject>[]): Promise<string[]> => {
+    await env.hasChanged();
+    env.kube.used.clear();
+    for (const kind of kinds) operator.memory.noteChange('prod/shop', undefined, kind);
+    await operator.pass();
+    return [...env.kube.used];
+  };
+  const member = { ...at, name: (await env.cluster()).status?.leader ?? '' };
+  const deleteService = () => env.others.deleteBy(serviceKind, member, 'Background');
+  return { env, passAfter, deleteService };
+}
+
+const allReads = [
+  'get EtcdCluster',
+  'list Pod',
+  'list PersistentVolumeClaim',
+  'list ConfigMap',
+  'list Service',
+  'get PodDisruptionBudget',
+];
+
+test.each<[string, Kind<KubeObject>, number, string[]]>([
+  ['a Pod', podKind, 0, ['list Pod']],
+  ['the cluster', etcdClusters, 0, ['get EtcdCluster']],
+  ['a PVC', claimKind, 0, ['get EtcdCluster', 'list PersistentVolumeClaim']],
+  ['a Node', nodeKind, 0, allReads],
+  ['a Pod, 10 s later', podKind, 10_000, allReads],
+])('what is read after a change of %s', async (_, kind, ms, expected) => {
+  const { env, passAfter } = await start();
+  env.now += ms;
+  expect((await passAfter(kind)).filter((request) => allReads.includes(request))).toEqual(expected);
+});
+
+test('an act follows a read of all kinds, and one observation of the members', async () => {
+  const { env, passAfter, deleteService } = await start();
+  const status = env.etcd.status.bind(env.etcd);
+  const asked: string[] = [];
+  env.etcd.status = (to) => status(to).finally(() => asked.push(to.host));
+  deleteService();
+  expect(await passAfter(serviceKind)).toEqual(expect.arrayContaining(allReads));
+  expect((await env.cluster()).status?.plan?.kind).toBe('Act');
+  expect(asked).toHaveLength(3);
+});
+
+test('a change that no watch has reported yet stops an act', async () => {
+  const { env, passAfter, deleteService } = await start();
+  deleteService();
+  await editSpec(env, { paused: true });
+  await passAfter(serviceKind);
+  expect((await env.cluster()).status?.plan?.reason).toBe('Paused');
+});
+
+test('a change is not forgotten if its read fails', async () => {
+  const { env, passAfter } = await start();
+  env.kube.fail({ error: new KubeError('Unavailable', 'connection refused'), verb: 'list' });
+  await passAfter(podKind);
+  expect(await passAfter()).toContain('list Pod');
+});
