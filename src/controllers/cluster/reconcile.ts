@@ -21,6 +21,7 @@ import { observeCluster, type Observation } from './observe/observe.ts';
 import { revalidateReads } from './observe/revalidate.ts';
 import type { ObservationContext, Sources } from './observe/sources.ts';
 import type { Observed } from './observed/observed.ts';
+import { refusedQuietSteps } from './observed/refusals.ts';
 import type { Plan } from './plan.ts';
 import { withoutNewerFields, withoutNewestFields } from './report/older-crd.ts';
 import { statusChangeEvents } from './report/plan.ts';
@@ -99,7 +100,7 @@ async function actQuietly(ports: Ports, key: string, { observed }: Observation, 
   if (quietAct === undefined) return settledRequeueMs;
   const isDone = await executeQuietAct(ports.actors, ports.memory.attemptsOf(key), observed, quietAct);
   ports.memory.noteChange(key, undefined);
-  if (!isDone) return quietRetryMs;
+  if (!isDone) return quietRetryMs(observed);
   const { reason, message, steps } = quietAct;
   if (steps[0].kind === 'ChangeAccount')
     ports.onDecision(
@@ -111,8 +112,11 @@ async function actQuietly(ports: Ports, key: string, { observed }: Observation, 
   return observeAgainMs;
 }
 
-/** The requeue delay after a step of the quiet act has failed. */
-const quietRetryMs = 1_000;
+/** The requeue delay after a step of the quiet act has failed. It doubles while Kubernetes or etcd refuses a step. */
+function quietRetryMs({ now, refusals }: Observed): number {
+  const since = refusedQuietSteps(refusals).at(-1)?.since ?? now;
+  return Math.min(Math.max(now - since, 1_000), settledRequeueMs);
+}
 
 /** The result of `observeCluster`: an observation, a denial, `outdated`, or undefined for a deleted cluster. */
 type ObserveResult = Awaited<ReturnType<typeof observeCluster>>;

@@ -247,6 +247,19 @@ describe('the user goes', () => {
   });
 });
 
+test('the retries of refused notes back off', async () => {
+  await tenant();
+  env.kube.forbid('apply', 'ConfigMap');
+  await addUser(env, 'team-b/web');
+  const delays = [];
+  for (let retry = 0; retry < 8; retry += 1) {
+    await operator.pass();
+    delays.push(operator.nextMs);
+    env.now += operator.nextMs ?? 0;
+  }
+  expect(delays).toEqual([1_000, ...Array.from({ length: 7 }, () => 5_000)]);
+});
+
 describe('the permissions', () => {
   test('follow the EtcdUser and the delegation', async () => {
     await tenant();
