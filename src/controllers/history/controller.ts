@@ -71,7 +71,7 @@ export function startHistoryController(options: HistoryOptions): Controller {
   const ports: HistoryPorts = {
     ...createReconcilePorts(options, loop, 'cluster', sources),
     reads,
-    onFigures: metrics.history,
+    onFigures: (key, values) => metrics.history(key, values),
   };
   return loop;
 }
