@@ -1,11 +1,15 @@
 // Objects that the cluster owns, and whose label has another UID, as after a backup tool has restored over them. Pure.
 // Danger avoided: the operator overlooks its own object, and tries for ever to create it.
+import { labels } from '../../../crd/labels.ts';
 import type { KubeObject } from '../../../kube/objects.ts';
 import type { ClusterName } from '../desired/names.ts';
 import type { MislabelledObject } from '../observed/metadata.ts';
 import type { Observed } from '../observed/observed.ts';
 import { hasClusterUID, isOwned } from './join.ts';
 import type { LabelledObjects } from './kube.ts';
+
+/** The Service of a standby's feeder has no such label: see `feederLabels`. */
+const needsClusterUID = ({ metadata }: KubeObject): boolean => metadata?.labels?.[labels.feeds] === undefined;
 
 /** The Pods and PVCs of members have `unlabelled` instead. */
 export function mislabelledObjects(cluster: ClusterName, reads: LabelledObjects): Pick<Observed, 'mislabelled'> {
@@ -15,7 +19,7 @@ export function mislabelledObjects(cluster: ClusterName, reads: LabelledObjects)
       .map(({ metadata }) => ({ on, name: metadata?.name ?? '', uid: metadata?.uid ?? '' }));
   const mislabelled = [
     ...among('ConfigMap', reads.configMaps),
-    ...among('Service', reads.services),
+    ...among('Service', reads.services.filter(needsClusterUID)),
     ...among('PodDisruptionBudget', reads.budget === undefined ? [] : [reads.budget]),
   ];
   return mislabelled.length === 0 ? {} : { mislabelled };

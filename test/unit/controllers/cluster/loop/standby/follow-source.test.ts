@@ -1,7 +1,7 @@
 // A cluster that is the copy of another etcd: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
-import { annotations, inQuorumGate } from '../../../../../../src/crd/labels.ts';
+import { annotations, inQuorumGate, labels } from '../../../../../../src/crd/labels.ts';
 import { claimKind, podKind, secretKind, serviceKind } from '../../../../../../src/kube/objects.ts';
 import { isFeederPod } from '../../../../../support/fakes/feeder-pod.ts';
 import {
@@ -73,6 +73,12 @@ test.each([1, 3])('a copy of %s members follows, elects no leader, and is in no 
   expect([env.feeders.orders, operator.errors]).toEqual([['Begin', 'Follow'], []]);
   const { log } = await env.kubelet.diskOf(status.members?.[0]?.name ?? '');
   expect(log[0]).toMatchObject({ type: 'bootstrap', members: { length: 2 * size } });
+});
+
+test('the Service of the feeder stays without the UID label of the cluster', async () => {
+  const { env } = await followingStandby();
+  const service = await env.others.get(serviceKind, { ...at, name: 'shop-feeder' });
+  expect(service.metadata?.labels?.[labels.clusterUID]).toBeUndefined();
 });
 
 test.each(['before', 'after'] as const)(
