@@ -578,6 +578,7 @@ test/unit/controllers/cluster/rules/rollout/correction.test.ts:
   - the restart of a voter that gets no clients never ends a quorum
   - no voter restarts for a correction beside a canary that fails
   - a correction deletes no Pod with data in memory
+  - a correction starts no older minor while the downgrade is not confirmed
   - a member that exceeds its memory limit is not replaced by one with the same limit
 test/unit/controllers/cluster/loop/rollout/wrong-spec-corrected.test.ts:
   - the second member stops only when the kubelet has reported the first as ready

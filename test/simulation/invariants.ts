@@ -278,6 +278,9 @@ const isCorrection = ({ m, before }: StepCase): boolean =>
   (!m.gate || ['hangs', 'apart', 'unheard'].includes(m.fault)) &&
   Object.entries(before.memory.since).some(([name, time]) => name.startsWith(`unserved ${m.name} `) && time === 'long');
 
+/** An only voter that neither the operator nor its kubelet reaches serves nobody, like one that hangs. */
+const servesNobody = ({ m, before }: StepCase): boolean => m.fault === 'unheard' && voterCount(before) === 1;
+
 const invariantsIfRestart: StepInvariants = {
   ...Object.fromEntries(
     Object.entries(restartInvariants).map(([sentence, is]) => [
@@ -289,6 +292,7 @@ const invariantsIfRestart: StepInvariants = {
     isRestart(c) &&
     isCorrection(c) &&
     hasQuorum(c.before) &&
+    !servesNobody(c) &&
     !(voterCount(c.before) === 1 && c.before.onlyMember === 'Restart') &&
     voters(c.before).filter((other) => other !== c.m && isUp(other)).length < quorumSize(voterCount(c.before)),
 };
@@ -315,7 +319,7 @@ const imageChangeInvariants: StepInvariants = {
   ...invariantsIfRestart,
   ...startVersionInvariants,
   'gives another image to a Pod that has to be made anew': ({ m }) => m.outdated === 'pod',
-  'gives a member that serves an image that nobody has seen': ({ m }) => isUp(m) && !m.tried,
+  'gives a member that serves an image that nobody has seen': (c) => isUp(c.m) && !c.m.tried && !servesNobody(c),
   'gives a Pod the image that it has': (c) => !needsRestart(c.before, c.m, versionAfter(c)),
   'starts a member anew that is learning': ({ m, before }) => m.listed === 'learner' && isUp(m) && before.size > 0,
 };
@@ -358,7 +362,8 @@ const invariantsByStep: Readonly<Partial<Record<StepKind, StepInvariants>>> = {
     ...podDeletionInvariants,
     'restarts a survivor of a crash loop without a quorum': ({ m, before }) =>
       isUp(m) && !hasQuorum(before) && voters(before).some(lacksMemory),
-    'restarts a voter that serves past the budget': (c) => isRestart(c) && healthyVoters(c.before).includes(c.m),
+    'restarts a voter that serves past the budget': (c) =>
+      isRestart(c) && healthyVoters(c.before).includes(c.m) && !(isCorrection(c) && !answersOperator(c.m)),
   },
   EvictPod: { ...podDeletionInvariants, 'evicts a member that gets new clients': getsClientsBesideOthers },
   ChangeImage: imageChangeInvariants,

@@ -1,5 +1,6 @@
 // What one observation of the operator sees of one member: of its Pod, its claim, its ticket, its place in the list.
 import { variablesBefore37, versionVariables } from '../../src/controllers/cluster/desired/arguments.ts';
+import { desiredImage, etcdContainerName } from '../../src/controllers/cluster/desired/container.ts';
 import { podHashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { peerURL } from '../../src/controllers/cluster/desired/names.ts';
 import { joinTicket, bootstrapTicket, desiredVoidedTicket } from '../../src/controllers/cluster/desired/ticket.ts';
@@ -89,6 +90,7 @@ function podOf(m: SimMember): PodFacts {
     role: m.role,
     podHash: m.outdated === 'pod' ? 'another' : podHashesOf(spec, settings, m.image, tls).pod,
     imageHash: m.outdated === 'image' ? 'another' : podHashesOf(spec, settings, m.image).image,
+    images: { [etcdContainerName]: desiredImage({ spec, settings, version: m.image }) },
     containerID: `container ${m.name}`,
     ...readinessOf(m),
     containersReady: probesPass(m),

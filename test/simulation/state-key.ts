@@ -1,5 +1,6 @@
 // The key by which the explorer recognizes a visited state. Two states that differ only in member names have the same
 // key.
+import { isTimerOfKind } from '../../src/controllers/cluster/observed/timers.ts';
 import { memberPlacementKey, placementKey } from './placement.ts';
 import { quorumLossListsKey } from './quorum-lost.ts';
 import { minorNumberOf } from './versions.ts';
@@ -21,6 +22,8 @@ export function stateKey(w: SimState): string {
   let key = `${w.size} ${w.leader !== undefined} ${w.asks} ${w.clusterVersion} ${w.downgrade} ${w.ordered} ${w.isHalfWritten} ${w.services} ${w.isOrdered} ${w.budget} ${w.clusterID} ${w.followed} ${w.alarm} ${w.isLarge}`;
   key += ` ${plannedNameCount(w)} ${w.retention} ${w.foreign} ${w.sticky} ${w.missesAnnouncements} ${w.paused} ${w.unfit} ${w.restores} ${canaryKey(w)} ${w.isNarrow} ${w.onlyMember} ${w.backup} ${words.get('') ?? ''} ${w.tls.asks} ${w.tls.authorities}`;
   key += ` ${w.clusterID ? '' : (w.bootstrap?.length ?? 'none')}`;
+  // The next observation reads metrics for this timer, also if its member is gone.
+  key += Object.keys(since).some((word) => isTimerOfKind(word, 'unserved')) ? ' unserved' : '';
   key += replacementKey(w) + (words.get(w.replacement?.prepared ?? 'none') ?? '') + quorumLossKey(w) + placementKey(w);
   key += members.sort().join('\n');
   keys.set(w, key);
@@ -123,9 +126,11 @@ const ticketKey = (w: SimState, { ticket }: SimMember): string => {
 function timerKeysByMember(since: SimState['memory']['since']): ReadonlyMap<string, string> {
   const words = new Map<string, string>();
   for (const word in since) {
-    const [kind = '', id = ''] = word.split(' ');
+    const [kind = '', id = '', ...rest] = word.split(' ');
     const of = id === foreignID ? '' : id;
-    words.set(of, `${words.get(of) ?? ''}${kind} ${since[word]} `);
+    // This timer starts again with another image, and when the quorum comes or goes.
+    const subject = kind === 'unserved' ? rest.slice(-2).join() : '';
+    words.set(of, `${words.get(of) ?? ''}${kind}${subject} ${since[word]} `);
   }
   return words;
 }

@@ -5,6 +5,7 @@
 // keeps its volume and its ticket, so etcd continues with its log and its votes, as after any restart. A new Pod in
 // memory would start empty under the same ID, so there a person decides.
 import { quorumSize } from '../../../../etcd/quorum.ts';
+import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
 import { dataLossReason, mayHavePod } from '../../assess/data.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
@@ -27,6 +28,7 @@ import { isRestartDue } from '../../assess/rollout/restart.ts';
 import { followsSpec, isSpecEdited, isSpecProven } from '../../assess/rollout/trial.ts';
 import { hasComeToServe, isStartOverdue, needsCorrection } from '../../assess/rollout/unserved.ts';
 import { wantedSize } from '../../assess/wanted.ts';
+import { etcdContainerName } from '../../desired/container.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
@@ -47,7 +49,7 @@ import { lacksAdvertisedNodePort } from '../network/client-service.ts';
 import { clusterResourceRef, createOperationCommand, kubectl, patchSpecCommand } from '../shared/commands.ts';
 import { actIfAny, stalled, type Held, type Rule, type RuleVerdict } from '../shared/rule.ts';
 import { imageCheckBlocker, imageGate } from '../versions/images.ts';
-import { snapshotGate, versionGate } from '../versions/version-gate.ts';
+import { isVersionHeld, snapshotGate, versionGate } from '../versions/version-gate.ts';
 import { votersOrFirstMembers, withPrecedence } from './failed-change.ts';
 
 export const correctionRule: Rule = {
@@ -135,6 +137,7 @@ function canSpareUnconfirmed(o: Observed, m: ObservedMember): boolean {
 function restart(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const version = versionOfCorrection(o, m);
   if (version === undefined || !(differsFromSpecAt(o, m, version) || isRestartDue(o, m))) return passVersionGates(o);
+  if (isDowngradeUnconfirmed(o, m)) return passVersionGates(o);
   const unverified = waitForImage(o, m, version);
   if (unverified !== undefined) return unverified;
   const message = `The operator restarts ${m.name} first ${describeRestartPurpose(o, m)}, because it serves no clients.`;
@@ -147,6 +150,16 @@ function restart(o: Observed, m: ObservedMember): RuleVerdict | undefined {
     transferLeadershipBefore(o, m, 'is restarted') ??
     actIfAny('RestartingMember', message, steps)
   );
+}
+
+/**
+ * The PVC records an older minor before the Pod gets it. If the downgrade was cancelled in between, etcd would not start
+ * with that version, and only a quorum can tell.
+ */
+function isDowngradeUnconfirmed(o: Observed, { pod, latch }: ObservedMember): boolean {
+  const running = /:v(\d[^@]*)/.exec(pod?.images?.[etcdContainerName] ?? '')?.[1];
+  if (o.cluster.status?.downgrade === undefined || running === undefined) return false;
+  return isMinorAbove(running, latch.version ?? running) && (!o.membership.known || isVersionHeld(o));
 }
 
 /** A process that possibly votes does not end for an image that is still being checked. */

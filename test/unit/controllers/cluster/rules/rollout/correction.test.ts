@@ -91,6 +91,13 @@ const twoGiB = (o: Parameters<Modifier>[0]) => ({
   members: o.members.map((m) => (m.answer.reachable ? { ...m, answer: { ...m.answer, dbSize: 2 ** 31 } } : m)),
 });
 
+const recordedForDowngrade = upToDate(
+  'a',
+  hangs,
+  latched({ version: '3.5.35' }),
+  pod({ images: { etcd: 'etcd:v3.6.16' } }),
+);
+
 describe('outside a window, the spec reaches a voter', () =>
   testRuleTable(correctionRule, {
     'that is not connected': { given: afterRevert(unconnected), expected: evictsC },
@@ -157,6 +164,14 @@ describe('no correction', () =>
     },
     'of the only voter, which a new member replaces': {
       given: given([outdatedVoter('a', unready)], withSpec({ size: 1 })),
+    },
+    'with an older minor that is only recorded, since the downgrade can have been cancelled': {
+      given: given(
+        [recordedForDowngrade],
+        withSpec({ size: 1, version: '3.5.35' }),
+        withStatus({ downgrade: '3.5' }),
+        withoutQuorum,
+      ),
     },
     'beside a canary that fails': {
       given: given([outdatedVoter('a'), upToDate('b', unready), outdatedVoter('c', unready)], edited),
