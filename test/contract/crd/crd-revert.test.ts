@@ -55,7 +55,10 @@ const cluster = {
   placement: { rebalance: 'Automatic' },
   etcd: { extraArgs: { 'max-txn-ops': '256' } },
   recovery: { quorumLoss: {} },
-  tls: { peer: { mode: 'Require', issuer: { type: 'Secret', secretName: 'a' } } },
+  tls: {
+    client: { secretTemplate: metadata },
+    peer: { mode: 'Require', issuer: { type: 'Secret', secretName: 'a' } },
+  },
   auth: {
     roles: [{ name: 'a', permissions: [{ access: 'Read', prefix: '/' }] }],
     users: [{ name: 'a', certificate: true }],
@@ -95,7 +98,7 @@ const kinds: readonly (readonly [string, Record<string, unknown>, readonly objec
     etcdSnapshotScheduleCrd(),
     [{ clusterName: 'etcd', schedule: '0 2 * * *', retention: { last: 1 }, template: metadata }],
   ],
-  ['EtcdUser', etcdUserCrd(), []],
+  ['EtcdUser', etcdUserCrd(), [{ cluster: { name: 'etcd' }, secretTemplate: metadata }]],
 ];
 
 /** These cannot be edited, or are invalid when they are empty. */
