@@ -90,7 +90,8 @@ test('the half file of a killed agent is not listed on a share without links and
     ['clean', 'etcd/'],
   ];
   expect(await results({ volume, steps }, refused)).toEqual([[], 'done']);
-  expect(await readdir(join(volume, 'etcd'))).toEqual([]);
+  // The folder goes with its last file.
+  expect(await readdir(volume)).toEqual([]);
 });
 
 test.each<[Refused, string]>([
