@@ -200,6 +200,23 @@ test('a wait of a cluster has no deadline while other work goes on behind it', a
   expect(await flux([{ metadata, ...last }])).toEqual(['InProgress']);
 });
 
+test('a cluster that lacks a member is overdue after the deadline, also if no rule objects', async () => {
+  const o = build.observed(memberDown);
+  const plan = { kind: 'settled', reason: 'Settled', message, held: [] } as const;
+  const after = (times: readonly number[]) => ({
+    ...o.cluster,
+    ...lastOf<ReturnType<typeof clusterStatusOf>>(times, (now, before) =>
+      clusterStatusOf({ ...o, now, cluster: { ...o.cluster, ...before } }, plan),
+    ),
+  });
+  const objects = [after(start), after(lasting)];
+  expect(await flux(objects)).toEqual(['InProgress', 'Failed']);
+  expect((await argo(objects)).map((health) => health.split(':')[0])).toEqual(['Progressing', 'Degraded']);
+  expect(after(lasting).status?.conditions).toContainEqual(
+    expect.objectContaining({ type: 'Stalled', message: expect.stringContaining('Not all members serve') }),
+  );
+});
+
 test('an operation that has the wait of its cluster is overdue with the cluster, not by its own age', async () => {
   const after = (ofCluster: readonly number[]) => {
     const its = Object(cluster(memberDown)('MemberDown', ofCluster));

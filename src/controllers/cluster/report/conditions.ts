@@ -85,11 +85,14 @@ function kstatusMessage(o: Observed, plan: Plan): string {
  * The message of the condition Stalled. It lists all mistakes in a spec, for which the message of a plan does not
  * always have room.
  */
-const stalledMessage = (o: Observed, { reason, message }: Pick<Plan, 'reason' | 'message'>): string =>
-  shortenMessage(
+function stalledMessage(o: Observed, { reason, message }: Pick<Plan, 'reason' | 'message'>): string {
+  // The message of this plan calls the members healthy.
+  if (reason === 'Settled') return 'Not all members serve as the spec asks. `status.members` has the state of each.';
+  return shortenMessage(
     reason === 'InvalidSpec' ? `The spec is invalid: ${specProblems(o).join(' ')}` : message,
     maxSchemaMessageLength,
   );
+}
 
 /**
  * Ready, Reconciling and Stalled after Kubernetes has refused a step for a minute. The operator retries, but only a

@@ -14,7 +14,7 @@ import type { Plan } from '../plan.ts';
 
 export function clusterHealthOf(o: Observed, plan: Plan): Health {
   // What clients get decides, also if no rule has an objection.
-  if (plan.reason === 'Settled' && !hasWantedMembers(o)) return 'reconciling';
+  if (plan.reason === 'Settled' && !hasWantedMembers(o)) return healthOfWait(timeWithoutProgressMs(o, plan));
   if (plan.kind !== 'wait') return ({ settled: 'ready', act: 'reconciling', stalled: 'stalled' } as const)[plan.kind];
   // A wait can be the result of other work, such as a learner that copies the data.
   const isWorking = plan.held.some(({ reason }) => pendingHealthOf(reason, Infinity, 'ready') === 'reconciling');
@@ -28,7 +28,7 @@ export function clusterHealthOf(o: Observed, plan: Plan): Health {
 function timeWithoutProgressMs({ cluster: { status }, now }: Observed, { reason }: Plan): number {
   const { plan: before, conditions = [] } = status ?? {};
   const ready = conditions.find(({ type }) => type === 'Ready');
-  if (before?.kind !== 'Wait' || before.reason !== reason || ready?.status !== 'False') return 0;
+  if (before?.reason !== reason || !['Wait', 'Settled'].includes(before.kind) || ready?.status !== 'False') return 0;
   const times = [before.sinceTime, ready.lastTransitionTime, before.progress?.updateTime ?? before.sinceTime];
   return now - Math.max(...times.map(parseTimeMs));
 }
