@@ -195,6 +195,7 @@ function clusterObjectOf(w: SimState): Observed['cluster'] {
     replacement?.isDecided,
     w.tls.asks,
     policyOf(w),
+    followsEdit(w),
     w.quorumLost && JSON.stringify({ ...w.quorumLost, released: [] }),
     ...bootstrap,
   ].join();
@@ -202,6 +203,13 @@ function clusterObjectOf(w: SimState): Observed['cluster'] {
   objects.set(told, known);
   return known;
 }
+
+/**
+ * Whether the status has earlier settings, as until the end of a rollout. Not in a restore: a Pod here is current or
+ * outdated, so it cannot be one that was made from those. A rebalancing begins after all rollouts.
+ */
+const followsEdit = ({ replacement, placement, members }: SimState): boolean =>
+  replacement === undefined && (placement === undefined || members.some(({ outdated }) => outdated !== 'no'));
 
 const buildClusterObject = (w: SimState): Observed['cluster'] => ({
   metadata: { name: cluster.name, namespace: cluster.namespace, uid: cluster.uid, generation: 1 },
@@ -211,8 +219,7 @@ const buildClusterObject = (w: SimState): Observed['cluster'] => ({
     clusterID: w.clusterID ? clusterID : undefined,
     wantedSize: w.followed,
     trial: w.trial,
-    // A Pod here is current or outdated, so it cannot be one that a restore has made from the last settings.
-    lastSettings: w.replacement === undefined ? earlierSpec : undefined,
+    lastSettings: followsEdit(w) ? earlierSpec : undefined,
     downgrade: w.ordered,
     rollout: hasVersionSnapshot(w) ? { updated: 0, snapshot: backupName } : undefined,
     bootstrap: w.bootstrap && {
@@ -239,7 +246,6 @@ function replacementStatus({ asks: version, replacement }: SimState): EtcdCluste
   return { observedGeneration: 1, restore: { operation, bootstrap } };
 }
 
-/** Its Pods are others than those of the spec of today. */
 const { image, resources, etcd, integrity } = exampleSpec();
 /** Settings whose Pods differ from those of the current spec. */
 const earlierSpec = JSON.stringify({ image, resources, etcd: { ...etcd, snapshotCount: 20_000 }, integrity });
