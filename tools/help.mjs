@@ -29,11 +29,12 @@ const commands = {
     text: `Usage: npm run check [-- --write]
 
 Checks everything that needs neither root nor a cluster. These are format, lint, types, unit tests,
-simulated clusters, and generated files. Only a part of the long tests runs, unless WORLDS is many
-or all. The exit code is 1 if something fails.
+simulated clusters, and generated files. It leaves out the slow files, which have the level extended.
+Of other long tests it runs a part, unless WORLDS is many or all. The exit code is 1 if something fails.
 
 Options
-  --write   rewrite format, generated files, and the screens that tests print to test/fixtures
+  --write   rewrite format, generated files, and the screens that tests print to test/fixtures.
+            This also runs the slow files
 
 Needs
   Node 24.2+ with npm.
@@ -63,7 +64,7 @@ Examples
 Runs \`npm run check\`, and builds missing programs meanwhile. The contract tests follow, with real
 etcd and a real kube-apiserver. Last are the end-to-end tests, on a local three-node Kubernetes.
 The unit tests of the controllers go on beside them, with the lowest priority.
-Contract and end-to-end tests have a level: core (the default), extended or full.
+Tests have a level: core (the default), extended or full.
 The command asks for and builds only what the chosen tests need. Without root, Linux or Go, it runs
 what it can, and ends by naming what it has skipped. With CI=true, that is a failure.
 After a failure, test/e2e/diagnostics/ has observations, Events and logs.

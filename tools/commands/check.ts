@@ -12,7 +12,9 @@ if (unknownArgs.length > 0) {
   process.exit(2);
 }
 
+/** Slow tests have snapshots and golden files too, so a rewrite runs them. */
+const write = args.includes('--write');
 /** The numbers of passed and failed checks over all steps of `npm run check`. */
-const total = await runSteps(checkSteps(args.includes('--write')), (line) => console.log(line));
+const total = await runSteps(checkSteps({ write, extended: write }), (line) => console.log(line));
 console.log(formatSummary(total));
 process.exitCode = total.failed === 0 ? 0 : 1;

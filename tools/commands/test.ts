@@ -1,8 +1,7 @@
 // The program behind `npm test`: checks and builds, contract tests, end-to-end tests; also after a test has failed.
-import { globSync } from 'node:fs';
 import { errorMessage } from '../../src/errors.ts';
 import { ensurePrograms } from '../build/binaries.ts';
-import { buildNames, checkout } from '../build/catalog.mjs';
+import { buildNames } from '../build/catalog.mjs';
 import { hasPrebuilt } from '../build/conda.mjs';
 import { availableKubernetes, chosenKubernetes, minorOf } from '../build/kubernetes.mjs';
 import { kubernetesRecipe, needsGo, recipeOf, type Recipe } from '../build/recipe.mjs';
@@ -20,14 +19,17 @@ import { schedule } from '../testing/schedule.ts';
 import { runSteps, type Step, type StepResult, type Steps } from '../testing/stage.ts';
 import { formatSummary } from '../testing/tally.ts';
 import { testID } from '../testing/test-list.ts';
+import { unitTests } from '../testing/unit.ts';
 
 const printLine = (line: string) => console.log(line);
 // The end of a parent that reads our lines must not hide how it ended.
 process.stdout.on('error', () => undefined);
 /** The parsed command line of `npm test`. */
 const options = parseArgsOrExit(process.argv.slice(2));
+/** Whether the run has the unit tests of the level `extended`, and more cases of slow tests. */
+const isThorough = options.all === true || options.extended === true || options.only !== undefined;
 // Jest inherits the variable. Without it, slow tests run few of their cases: see test/support/sampling.ts.
-if (options.all === true || options.extended === true || options.only !== undefined) process.env['WORLDS'] ??= 'many';
+if (isThorough) process.env['WORLDS'] ??= 'many';
 const { steps: chosenSteps, skipped } = await orRefuse(() => prepare(options));
 /** The numbers of passed and failed tests over all steps of `npm test`. */
 const stepCounts = await runSteps(chosenSteps, printLine);
@@ -94,7 +96,7 @@ function stepsOf(
   const named = jestSteps('files', unitTestsWith(options.only ?? []), (file) => file);
   const tests = choice.scenarios.map(({ name }) => testID('e2e', name));
   const e2e = tests.length === 0 ? [] : [{ name: 'e2e', tests, run: () => runE2e(options, choice, printLine) }];
-  const checks = checkSteps(false).flat().filter(isChosen);
+  const checks = checkSteps({ extended: isThorough }).flat().filter(isChosen);
   const later = [[mutants].filter(isChosen), named, contractSteps(choice, others), e2e];
   return schedule({ checks, build: () => build(recipes, choice), later }, options);
 }
@@ -134,7 +136,7 @@ function jestSteps(
 
 /** The files of unit tests and simulations whose path contains one of these names. */
 function unitTestsWith(names: readonly string[]): readonly string[] {
-  const files = globSync('test/{unit,simulation}/**/*.test.ts', { cwd: checkout });
+  const files = unitTests().map(({ file }) => file);
   return files.filter((file) => names.some((name) => file.includes(name.toLowerCase())));
 }
 

@@ -2,26 +2,32 @@
 import { outdatedFiles, rewriteOutdatedFiles } from '../generate/outdated.ts';
 import { runJest, runProgram, type JestOptions } from './programs.ts';
 import type { Step, StepResult, Steps } from './stage.ts';
-import { unitTestPatterns } from './unit.ts';
+import { unitTests, type UnitTest } from './unit.ts';
 
 /** The advice that is printed when the formatting is wrong. */
 const rewriteHint = 'To rewrite what can be: npm run check -- --write';
 
-/**
- * The steps of `npm run check`. With `write`, bad formatting and outdated files are rewritten first. Else nothing waits
- * for the formatter, which takes one core.
- */
-export function checkSteps(write: boolean): Steps {
+export interface CheckOptions {
+  /** Bad formatting and outdated files are rewritten first. Else nothing waits for the formatter, which takes one core. */
+  readonly write?: boolean;
+  /** Also the unit tests of the level `extended`. */
+  readonly extended?: boolean;
+}
+
+/** The steps of `npm run check`. */
+export function checkSteps({ write = false, extended = false }: CheckOptions = {}): Steps {
+  const filesOf = (name: UnitTest['step']) =>
+    unitTests().flatMap(({ file, step, isExtended }) => (step === name && (extended || !isExtended) ? file : []));
   const generated: Step = { name: 'generated', run: () => checkGenerated(write) };
   const others: readonly Step[] = [
     { name: 'format', run: () => runProgram('prettier/bin/prettier.cjs', [...prettierArgs(write), '.'], rewriteHint) },
     { name: 'lint', run: () => runProgram('oxlint/bin/oxlint', ['--deny-warnings'], 'No comment may silence a rule.') },
     { name: 'types', run: () => runProgram('typescript/bin/tsc', tscArgs, '') },
-    { name: 'unit', run: () => runJest(unitTestPatterns().unit, jestOptions(write)) },
+    { name: 'unit', run: () => runJest(filesOf('unit'), jestOptions(write)) },
     {
       name: 'controllers',
       background: true,
-      run: () => runJest(unitTestPatterns().controllers, { ...jestOptions(write), lowPriority: true }),
+      run: () => runJest(filesOf('controllers'), { ...jestOptions(write), lowPriority: true }),
     },
   ];
   return write ? [generated, ...others] : [generated, others];
@@ -29,7 +35,9 @@ export function checkSteps(write: boolean): Steps {
 
 /** With `write`, Jest updates snapshots and the golden files in test/fixtures, which only a test run can produce. */
 const jestOptions = (write: boolean): JestOptions =>
-  write ? { args: ['--updateSnapshot'], env: { UPDATE_GOLDEN: '1' } } : { args: ['--ci'] };
+  write
+    ? { args: ['--updateSnapshot', '--runTestsByPath'], env: { UPDATE_GOLDEN: '1' } }
+    : { args: ['--ci', '--runTestsByPath'] };
 
 /** Only what has changed is checked again. One checker, because each further one resolves the same types again. */
 const tscArgs = [

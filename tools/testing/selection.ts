@@ -87,7 +87,7 @@ function listTests(options: TestOptions, tests: readonly ContractTest[]): readon
     .filter(needsKubernetes)
     .filter(({ level, once }) => level !== 'full' && (options.all === true || once !== true));
   const minors = otherKubernetesVersions(options, chosenKubernetes()).map(minorOf);
-  const checks = checkSteps(false).flat();
+  const checks = checkSteps().flat();
   return [
     ...checks.map(({ name }): ListedTest => ({ stage: 'step', name, level: 'core' })),
     { stage: 'step', name: 'mutants', level: 'full' },

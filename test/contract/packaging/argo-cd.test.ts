@@ -1,7 +1,7 @@
 /**
  * The health checks for Argo CD, as Lua runs them, over what the operator writes.
  *
- * @level core
+ * @level extended
  * @needs apt
  */
 import { beforeAll, expect, test } from '@jest/globals';

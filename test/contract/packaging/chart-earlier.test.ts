@@ -1,7 +1,7 @@
 /**
  * Values that people wrote for an earlier chart work with this one.
  *
- * @level core
+ * @level extended
  * @builds helm
  */
 import { readFile } from 'node:fs/promises';

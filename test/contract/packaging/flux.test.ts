@@ -1,7 +1,7 @@
 /**
  * What Flux makes of the status that the operator writes, by the library that Flux uses.
  *
- * @level core
+ * @level extended
  * @builds kstatus
  */
 import { beforeAll, expect, test } from '@jest/globals';

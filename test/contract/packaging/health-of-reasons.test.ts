@@ -2,7 +2,7 @@
  * The health of every reason on all five kinds, in Argo CD's Lua and in Flux's kstatus: when the reason appears, and
  * when it has lasted for the progress deadline.
  *
- * @level core
+ * @level extended
  * @builds kstatus
  * @needs apt
  */

@@ -1,4 +1,5 @@
 // Summaries save requests, and do not change what a restore chooses.
+// @level extended
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { AgentError } from '../../../../src/agent/failure.ts';

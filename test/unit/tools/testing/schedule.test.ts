@@ -4,7 +4,7 @@ import { checkSteps } from '../../../../tools/testing/check.ts';
 import { schedule } from '../../../../tools/testing/schedule.ts';
 
 const run = () => Promise.resolve({ passed: 1, failed: 0, details: '' });
-const checks = checkSteps(false).flat();
+const checks = checkSteps().flat();
 const later = [[{ name: 'contract', tests: ['contract:a'], run }], [{ name: 'e2e', tests: ['e2e:b'], run }]];
 
 test('the builds run beside the checks, and their failure repeats the tests that could not start', () => {

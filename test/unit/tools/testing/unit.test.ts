@@ -1,23 +1,20 @@
-// Which step runs a test that needs no programs.
-import { globSync } from 'node:fs';
+// Which step runs a test that needs no programs, and at which level.
 import { expect, test } from '@jest/globals';
-import { unitTestPatterns } from '../../../../tools/testing/unit.ts';
+import { unitTests } from '../../../../tools/testing/unit.ts';
 
-const steps = Object.entries(unitTestPatterns());
-const stepsOf = (file: string) =>
-  steps.filter(([, patterns]) => patterns.some((pattern) => new RegExp(pattern, 'i').test(file))).map(([name]) => name);
-
-test('each file is in exactly one step', () => {
-  const files = globSync('test/{unit,simulation}/**/*.test.ts');
-  expect(new Set(files.map((file) => stepsOf(file).length))).toEqual(new Set([1]));
-});
+const tests = unitTests();
 
 test.each([
-  ['test/simulation/states.test.ts', 'controllers'],
-  ['test/unit/controllers/cluster/loop/membership/join-and-leave.test.ts', 'controllers'],
-  ['test/unit/controllers/snapshot/controller.test.ts', 'unit'],
-  ['test/unit/controllers/runtime/liveness.test.ts', 'unit'],
-  ['test/unit/etcd/quorum.test.ts', 'unit'],
-])('%s is in the step %s', (file, step) => {
-  expect(stepsOf(file)).toEqual([step]);
+  ['test/simulation/hops.test.ts', 'controllers', true],
+  ['test/unit/controllers/cluster/plan.test.ts', 'controllers', false],
+  ['test/unit/controllers/snapshot/controller.test.ts', 'unit', false],
+  ['test/unit/controllers/runtime/liveness.test.ts', 'unit', false],
+  ['test/unit/earlier/operations.test.ts', 'unit', true],
+  ['test/unit/etcd/quorum.test.ts', 'unit', false],
+])('%s is in the step %s (extended: %s)', (file, step, isExtended) => {
+  expect(tests).toContainEqual({ file, step, isExtended });
+});
+
+test('`npm run check` runs the table of each rule', () => {
+  expect(tests.filter(({ file, isExtended }) => isExtended && file.includes('/rules/'))).toEqual([]);
 });

@@ -1,4 +1,5 @@
 // Admission changes or refuses the patches of running Pods.
+// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { labels } from '../../../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../../../src/errors.ts';
