@@ -16,7 +16,7 @@ import { bootCheck } from './integrity/corruption-at-start.ts';
 import { corrupt } from './integrity/corrupt-members.ts';
 import { correctedSpecs } from './lifecycle/corrected-initial-spec.ts';
 import { create } from './lifecycle/create.ts';
-import { databaseFull, databaseTooSmall } from './storage/database-full.ts';
+import { databaseFull, databaseTooSmall } from './storage/database-full-and-defragmentation.ts';
 import { migrationUnderDefaultDeny, storeInside, storeOutside } from './network/default-deny.ts';
 import { degraded } from './degraded/faulty-member.ts';
 import { deleted, namespaceDeleted } from './lifecycle/delete.ts';

@@ -13,5 +13,5 @@ export const goneBenchmarks = new Map([
   ['corruption', 'test/e2e/integrity/corrupt-members.ts'],
   ['status', 'test/e2e/degraded/frozen-leader.ts'],
   ['quorum', 'test/e2e/recovery/quorum-lost.ts'],
-  ['space', 'test/e2e/storage/database-full.ts'],
+  ['space', 'test/e2e/storage/database-full-and-defragmentation.ts'],
 ]);
