@@ -29,9 +29,9 @@ const commands = {
     text: `Usage: npm run check [-- --write]
 
 Checks everything that needs neither root nor a cluster. These are format, lint, types, unit tests,
-simulated clusters, and generated files. It leaves out the slow files, which have the level extended.
-Of other long tests it runs a part, unless WORLDS is many or all. The exit code is 1 if something
-fails.
+simulated clusters, and generated files. It leaves out the slow files, which have the level
+extended. Of other long tests it runs a part, unless WORLDS is many or all. The exit code is 1 if
+something fails.
 
 Options
   --write   rewrite format, generated files, and the screens that tests print to test/fixtures.
