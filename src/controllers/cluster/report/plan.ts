@@ -158,6 +158,11 @@ const adviceByAdmissionError: readonly (readonly [RegExp, string])[] = [
     'Set what the namespace asks for in `spec.resources`',
   ],
   [/usage per PersistentVolumeClaim is/, 'Set what the namespace asks for in `spec.storage.size`'],
+  // It stays immutable without the policy. Only a ticket can be written again from what the operator knows.
+  [
+    /ConfigMap \S+-ticket: .*field is immutable/,
+    'Exempt it from the policy that made it immutable, and delete that ConfigMap',
+  ],
 ];
 
 /** Tells the user what to fix after Kubernetes has refused a step with this message. */

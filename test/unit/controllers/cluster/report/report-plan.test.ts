@@ -64,6 +64,15 @@ describe('the plan', () => {
     );
   });
 
+  test.each([
+    ['etcd-xchhv-ticket', true],
+    ['etcd-auth', false],
+  ])('advises to delete the immutable ConfigMap %s: %s', (name, isAdvised) => {
+    const message = `patch ConfigMap a/${name}: data: Forbidden: field is immutable when \`immutable\` is set`;
+    const { action = '' } = planStatus(observed(), acting, { reason: 'Invalid', message, degrades: true });
+    expect(action.includes('delete that ConfigMap')).toBe(isAdvised);
+  });
+
   test('cuts off long quotes at 200 characters', () => {
     const { plan } = clusterStatusOf(observed(), withHeld(wait('MemberDown', `c is down: ${'x'.repeat(300)}`)));
     expect(plan?.message).toMatch(/^c is down: x+…$/);
