@@ -97,7 +97,7 @@ interface Evaluation {
   /** Acts that were refused, and after any refusal those of low priority. */
   readonly postponed: readonly FoundAct[];
   readonly held: readonly Held[];
-  /** Steps that admission has blocked, and that are to be tried again. */
+  /** Steps that admission has blocked, or that have not helped, and that are to be tried again. */
   readonly retry: Act | undefined;
 }
 
@@ -133,7 +133,12 @@ function answerOf(rule: StagedRule, o: Observed, held: readonly Held[]): SplitAc
   if (verdict === undefined) return {};
   if (verdict.kind !== 'act') return { held: verdict };
   if (lacking.length > 0) return verdict.lacks === 'everything' ? 'holdsBackAll' : {};
+  return partsOfAct(rule, o, verdict);
+}
+
+function partsOfAct(rule: StagedRule, o: Observed, verdict: Act): SplitAct {
   const parts = splitAct(o, verdict);
+  if (verdict.isRetry === true && parts.act !== undefined) return { retry: parts.act };
   const restart = rule.isQuiet === true ? undefined : restartForPatch(o, verdict);
   // The steps that nothing blocks go first: they can close a readiness gate.
   return restart === undefined || (verdict.isIndependent === true && parts.act) ? parts : { act: restart };

@@ -196,6 +196,16 @@ export class FakeKubelet {
     const { name } = namespacedNameOf(pod);
     if (this.#broken.has(name) && this.#broken.get(name) === undefined) return;
     if (pod.spec?.nodeName === undefined) return this.#scheduleUnlessFaulty(pod);
+    await this.#runIfAdmitted(pod);
+  }
+
+  /** A Pod that the kubelet does not admit ends for good, and stays so when its fault has ended. */
+  async #runIfAdmitted(pod: Pod): Promise<void> {
+    if (pod.status?.reason === rejection.reason) return;
+    if (!this.#sandboxes.has(uidOf(pod)) && this.faultOf?.(pod)?.kind === 'rejected') {
+      await this.#kube.patch(podKind, namespacedNameOf(pod), patchOf({ status: rejection }), 'status');
+      return;
+    }
     const disk = await this.#mount(pod);
     if (disk !== undefined) await this.#run(pod, disk);
   }
@@ -437,6 +447,12 @@ export class FakeKubelet {
 }
 
 const noNode = "0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector.";
+
+const rejection = {
+  phase: 'Failed',
+  reason: 'SysctlForbidden',
+  message: 'Pod was rejected: forbidden sysctl: "net.core.somaxconn" not allowlisted',
+};
 
 const networkByFault: Partial<Record<PodFault['kind'], Sandbox['network']>> = {
   hangs: 'silent',

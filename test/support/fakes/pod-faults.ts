@@ -17,6 +17,8 @@ export type PodFault =
   | { readonly kind: 'containerUnready' | 'containerCrashes' | 'containerNotCreated'; readonly container: string }
   /** Only for a Pod that has no node yet. */
   | { readonly kind: 'noNode' }
+  /** The kubelet does not admit the Pod, which ends at once. Only for a Pod that it has not started on. */
+  | { readonly kind: 'rejected' }
   /** The Pod terminates for so long. etcd runs until the end of the grace period. */
   | { readonly kind: 'stopsSlowly'; readonly ms: number };
 

@@ -9,6 +9,7 @@ import { hasTimerLasted, timer } from '../observed/timers.ts';
 import { activeVoterCount, canVoteBeforeServing } from './announcement.ts';
 import { isReadyToStart } from './diagnosis/diagnose.ts';
 import { isPodStartOverdue } from './diagnosis/server.ts';
+import { hasFailedAfterBackOff } from './failed-pods.ts';
 import { isNewMember } from './identity.ts';
 import { mediumOf, mediumOfNewMembers } from './medium.ts';
 import { reachableAnswerOf, isHealthy, isLearner, isOnDeadNode, isVoter, neverJoined, voterCount } from './members.ts';
@@ -55,7 +56,7 @@ export function hasOtherClaim(o: Observed, { claim }: ObservedMember): boolean {
 
 /** Whether a new member is not ready to start, and gets no further. A person must act then. */
 export const isNewMemberOverdue = (o: Observed, m: ObservedMember): boolean =>
-  !isReadyToStart(o, m) && isPodStartOverdue(o, m);
+  !isReadyToStart(o, m) && (isPodStartOverdue(o, m) || hasFailedAfterBackOff(m));
 
 /** Whether a new member's PVC is being deleted, or has lost its volume. */
 const losesVolume = ({ claim }: ObservedMember): boolean =>

@@ -7,6 +7,7 @@ import { connectionTimers } from './connections.ts';
 import { awaitsRestore } from './data.ts';
 import { incidentTimers } from './degraded/incidents.ts';
 import { diagnose } from './diagnosis/diagnose.ts';
+import { repeatedFailureOf } from './failed-pods.ts';
 import { isNewMember } from './identity.ts';
 import { isStartAwaited } from './integrity/starts.ts';
 import { isOnDeadNode, isStrayLearner, isVoter, leaderOf, raftIndexOf, isSlow } from './members.ts';
@@ -29,6 +30,9 @@ export function runningTimers(o: Observed): readonly Timer[] {
   return [
     ...memberTimers(o),
     ...unserved,
+    ...o.members.flatMap((m) =>
+      timerIf(m.pod?.finished === true && repeatedFailureOf(m) !== undefined, timer('ended', m)),
+    ),
     ...(lacksPod && !awaitsRestore(successor) ? [timer('podless', successor)] : []),
   ];
 }

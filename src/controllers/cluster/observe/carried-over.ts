@@ -1,12 +1,47 @@
 // Facts about members that one observation passes on to the next. Pure.
+import { podStartTimeoutMs } from '../../../values/platform-times.ts';
 import { withEarlierDetails } from '../observed/container.ts';
 import { withKnownVersions } from '../observed/image-pod.ts';
-import type { ObservedMember } from '../observed/member.ts';
+import type { FailedPods, ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
+import type { PodFacts } from '../observed/pod.ts';
 
 /** Adds what the last observation knew, and this observation did not read again. */
 export const withCarriedOverFacts = (m: ObservedMember, last: Observed | undefined): ObservedMember =>
-  withFailedRestore(withFormerAddress(withDetails(m, last), last), last);
+  withFailedPods(withFailedRestore(withFormerAddress(withDetails(m, last), last), last), last);
+
+/** Counts the Pods that end before etcd runs in them, and carries that over to the next attempt. */
+function withFailedPods(m: ObservedMember, last: Observed | undefined): ObservedMember {
+  const before = predecessorOf(m, last)?.failedPods;
+  const failedPods = m.pod === undefined ? before : failedPodsUpTo(m.pod, before, last?.now ?? 0);
+  return failedPods === undefined ? m : { ...m, failedPods };
+}
+
+/** A new member in memory ends with its Pod, so the next attempt has another name. */
+function predecessorOf({ name, pod }: ObservedMember, last: Observed | undefined): ObservedMember | undefined {
+  const same = last?.members.find((each) => each.name === name);
+  if (pod?.medium !== 'Memory' || same?.pod !== undefined || same?.failedPods !== undefined) return same;
+  return last?.members.find((each) => each.failedPods !== undefined && each.pod?.deleting !== false);
+}
+
+/** Undefined if this Pod gets further than the failed ones, or has a problem of its own. */
+function failedPodsUpTo(pod: PodFacts, before: FailedPods | undefined, now: number): FailedPods | undefined {
+  const { uid, podHash, imageHash, container } = pod;
+  const same = before?.podHash === podHash && before.imageHash === imageHash ? before : undefined;
+  const { count = 0, lastUID } = { ...same };
+  if (lastUID === uid || isAboutToStart(pod, now)) return same;
+  return hasEndedBeforeStart(pod)
+    ? { podHash, imageHash, count: count + 1, lastUID: uid, message: container.message }
+    : undefined;
+}
+
+const hasEndedBeforeStart = (pod: PodFacts): boolean => pod.finished && !pod.deleting && pod.containerID === undefined;
+
+const isAboutToStart = ({ container, unschedulableSince, createdAt = Infinity }: PodFacts, now: number): boolean =>
+  container.state === 'pending' &&
+  container.blocked !== true &&
+  unschedulableSince === undefined &&
+  now - createdAt < podStartTimeoutMs;
 
 /** Carries over the failure of a restore Pod to the next attempt. */
 export function withFailedRestore(m: ObservedMember, last: Observed | undefined): ObservedMember {

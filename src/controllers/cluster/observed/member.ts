@@ -38,6 +38,7 @@ export interface ObservedMember {
   readonly restorePod?: RestorePodFacts;
   /** The last Pod that failed to restore data to the PVC, as an earlier observation saw it. */
   readonly failedRestore?: Pick<RestorePodFacts, 'podHash' | 'message' | 'reason'>;
+  readonly failedPods?: FailedPods;
   readonly ticket?: TicketFacts;
   readonly service?: ServiceFacts;
   /** The Service was deleted: the address that it had at the last observation. */
@@ -120,4 +121,12 @@ export function ticketFacts(cluster: ClusterName, member: string, ticket: Config
     ...unreservedMetadata(ticket),
     data: ticket.data ?? {},
   };
+}
+
+/** The last Pods of a member, all with one spec, that have ended before etcd ran in them. */
+export interface FailedPods extends Pick<PodFacts, 'podHash' | 'imageHash'> {
+  readonly count: number;
+  readonly lastUID: string;
+  /** Why the last one has ended, in the words of the kubelet. */
+  readonly message: string;
 }

@@ -20,6 +20,8 @@ const timerKinds = {
   unrouted: byID,
   /** A member serves no clients. Each Pod and image has its own time, and so has each outage of the quorum. */
   unserved: ({ name, pod }: ObservedMember, hasQuorum: boolean) => [name, pod?.uid, pod?.imageHash, hasQuorum],
+  /** A Pod has ended before etcd ran in it, as has the one before it. */
+  ended: ({ name, pod }: ObservedMember) => [name, pod?.uid],
   /** A voter is not back after a restart for a new spec. */
   unstarted: byName,
   /** A healthy voter waits for the comparison of its start. */

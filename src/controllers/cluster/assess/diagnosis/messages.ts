@@ -7,6 +7,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { awaitsRestore, hasEmptiedDisk, exitedOnInconsistentData, volumeLossReason } from '../data.ts';
 import { failsLookups } from '../dns.ts';
+import { repeatedFailureOf } from '../failed-pods.ts';
 import { hasStarted } from '../identity.ts';
 import { isHealthy, isVoter, formatMemberNames } from '../members.ts';
 import { describeSidecar } from '../sidecars.ts';
@@ -21,6 +22,8 @@ import { type Server, awaits, isRunning } from './server.ts';
  * for them.
  */
 export function memberProblem(o: Observed, m: ObservedMember): string {
+  const failed = repeatedFailureOf(m);
+  if (failed !== undefined) return `its Pods end before etcd starts${failed.message && `: ${failed.message}`}`;
   const diagnosis = diagnose(o, m);
   return serverMessages[diagnosis.server.state](m, diagnosis);
 }

@@ -11,6 +11,7 @@ import { isKeptFromClients } from '../degraded/mitigation.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { hasProcess, loadingAllowanceMs, normalRestartMs } from '../diagnosis/server.ts';
 import { awaitsDNS } from '../dns.ts';
+import { hasFailedAfterBackOff } from '../failed-pods.ts';
 import { hasOtherData, isStartAwaited } from '../integrity/starts.ts';
 import { isHealthy, isLearner, isOnDeadNode } from '../members.ts';
 import { isReturningToService, withdrawalExpiryMs } from '../membership/withdrawal.ts';
@@ -79,6 +80,7 @@ function awaitsPlatform(o: Observed, m: ObservedMember): boolean {
 /** Whether the member has not come to serve in the time that a start with a working spec takes at most. */
 export function isStartOverdue(o: Observed, m: ObservedMember): boolean {
   const { server } = diagnose(o, m);
+  if (hasFailedAfterBackOff(m)) return !isExcused(o, m);
   if (server.state === 'waiting') return server.isOverdue && !isExcused(o, m);
   const allowedMs = allowedStartMs(o, m);
   const limitMs = allowedMs >= podStartTimeoutMs ? allowedMs : allowedMs + stallAfterMs;

@@ -3,6 +3,7 @@
 import { mayHavePod } from '../../assess/data.ts';
 import { isQuorumDown, diagnose, isReadyToStart } from '../../assess/diagnosis/diagnose.ts';
 import { awaits, type Server } from '../../assess/diagnosis/server.ts';
+import { isBackOffOver, repeatedFailureOf } from '../../assess/failed-pods.ts';
 import { areFirstMembersFinal, hasStarted, isFormerMember, isNewMember, wasKnown } from '../../assess/identity.ts';
 import { isColdStart } from '../../assess/integrity/starts.ts';
 import { isInMemory } from '../../assess/medium.ts';
@@ -29,7 +30,7 @@ import {
 } from '../membership/new-members.ts';
 import { vacatingMemberNames } from '../membership/placement.ts';
 import { correctionSteps, versionOfCorrection } from '../membership/restart.ts';
-import { act, actIfAny, wait, withLowPriority, type Rule } from '../shared/rule.ts';
+import { act, actIfAny, wait, withLowPriority, type Act, type Rule } from '../shared/rule.ts';
 import { explainStuckPods } from '../shared/terminating.ts';
 
 export const podsRule: Rule = {
@@ -44,17 +45,39 @@ export const podsRule: Rule = {
         preemptNewMembers(o) ??
         recreateFailingPods(o) ??
         createMissingPods(o) ??
+        retryFailedPods(o) ??
         waitForTerminatingPods(o)),
 };
 
-/**
- * Deletes a Pod that has ended for good, for example by an eviction: it never restarts, and keeps its name. Where its
- * PVC is being deleted, the Pod stays: the data would be lost with it.
- */
+/** Where its PVC is being deleted, an ended Pod stays: the data would be lost with it. */
+const hasPodToReplace = (o: Observed, m: ObservedMember): boolean =>
+  m.pod?.finished === true && !m.pod.deleting && m.claim?.deleting !== true && !isFormerMember(o, m);
+
+/** Whether the member's Pods keep ending before etcd runs, and the next one would have the same spec. */
+const backsOff = (o: Observed, m: ObservedMember): boolean =>
+  repeatedFailureOf(m) !== undefined && !(followsSpec(o, m.name) && differsFromSpecAt(o, m, m.latch.version));
+
+/** A retry that Kubernetes refuses becomes the plan, which reports the refusal. */
+const isQuietRetry = (o: Observed, m: ObservedMember): boolean =>
+  backsOff(o, m) && o.refusals?.[`quiet ${m.name}`] === undefined && !isActRefused(o, 'CreatingPods');
+
+const asRetry = (act: Act | undefined): Act | undefined => act && { ...act, isRetry: true };
+
+/** Deletes the Pods whose back-off is over, and then creates the next ones. */
+function retryFailedPods(o: Observed) {
+  const missing = membersWithoutPod(o);
+  if (missing.length > 0) return asRetry(createPods(o, missing));
+  const due = o.members.find((m) => hasPodToReplace(o, m) && isBackOffOver(o, m));
+  return asRetry(deleteEndedPod(due));
+}
+
+/** Deletes a Pod that has ended for good, for example by an eviction: it never restarts, and keeps its name. */
 function deleteFinishedPod(o: Observed) {
-  const ended = o.members.find(
-    (m) => m.pod?.finished === true && !m.pod.deleting && m.claim?.deleting !== true && !isFormerMember(o, m),
-  );
+  const isDue = (m: ObservedMember) => !backsOff(o, m) || (isBackOffOver(o, m) && !isQuietRetry(o, m));
+  return deleteEndedPod(o.members.find((m) => hasPodToReplace(o, m) && isDue(m)));
+}
+
+function deleteEndedPod(ended: ObservedMember | undefined) {
   if (ended?.pod === undefined) return undefined;
   const message = ended.pod.container.message;
   const why = message === '' ? '' : ` (${message.replace(/\.+$/, '')})`;
@@ -116,11 +139,12 @@ function failsToRun(o: Observed, m: ObservedMember): boolean {
   return ['waiting', 'blocked', 'exited', 'crashing'].includes(server.state);
 }
 
-/**
- * Creates the missing Pods of members. If all Pods are missing, they are sometimes created one after another. The first
- * ones then start without the check at boot as well.
- */
 function createMissingPods(o: Observed) {
+  const missing = membersWithoutPod(o);
+  return missing.length > 0 && missing.every((m) => isQuietRetry(o, m)) ? undefined : createPods(o, missing);
+}
+
+function membersWithoutPod(o: Observed): readonly ObservedMember[] {
   const missing = o.members.filter(
     (m) =>
       m.pod === undefined &&
@@ -130,7 +154,14 @@ function createMissingPods(o: Observed) {
       (areAllMembersScheduled(o) || !isYetToJoin(o, m)),
   );
   // The canary is last: if Kubernetes refuses its Pod, no later step runs.
-  missing.sort((a, b) => Number(followsSpec(o, a.name)) - Number(followsSpec(o, b.name)));
+  return missing.toSorted((a, b) => Number(followsSpec(o, a.name)) - Number(followsSpec(o, b.name)));
+}
+
+/**
+ * Creates the missing Pods of members. If all Pods are missing, they are sometimes created one after another. The first
+ * ones then start without the check at boot as well.
+ */
+function createPods(o: Observed, missing: readonly ObservedMember[]) {
   const starting = o.members.filter((m) => diagnose(o, m).server.reported === 'pending' && isColdStart(o, m));
   const vacating = missing.length === 0 ? [] : vacatingMemberNames(o);
   const steps = [

@@ -5,6 +5,7 @@ import { dataLossReason } from '../../assess/data.ts';
 import { crashesOnSpec } from '../../assess/diagnosis/change.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { detailedMemberProblem } from '../../assess/diagnosis/messages.ts';
+import { hasFailedAfterBackOff } from '../../assess/failed-pods.ts';
 import { hasStarted, isNewMember, latchedClusterID } from '../../assess/identity.ts';
 import { isAlarmRaised } from '../../assess/integrity/alarms.ts';
 import { isStartAwaited } from '../../assess/integrity/starts.ts';
@@ -70,7 +71,8 @@ function failedBesideQuorum(o: Observed, behind: readonly ObservedMember[]): rea
   return updated.filter((m) => isJoining(o, m) && isStartOverdue(o, m));
 }
 
-const isWaiting = (o: Observed, m: ObservedMember): boolean => diagnose(o, m).server.state === 'waiting';
+const isWaiting = (o: Observed, m: ObservedMember): boolean =>
+  diagnose(o, m).server.state === 'waiting' && !hasFailedAfterBackOff(m);
 
 /** An exit, or a refusal by the kubelet, needs no long wait. */
 function hasFailedAtOnce(o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): boolean {
@@ -81,8 +83,8 @@ function hasFailedAtOnce(o: Observed, m: ObservedMember, behind: readonly Observ
 /** The rule `scale` reports a new member that waits for Kubernetes, and `unstarted-learner` one that exits. */
 function isJoining(o: Observed, m: ObservedMember): boolean {
   const diagnosis = diagnose(o, m);
-  if (isLearner(m)) return !(neverJoined(m) && crashesOnSpec(o, diagnosis));
-  return isNewMember(o, m) && diagnosis.server.state === 'blocked';
+  if (isLearner(m)) return hasFailedAfterBackOff(m) || !(neverJoined(m) && crashesOnSpec(o, diagnosis));
+  return isNewMember(o, m) && (diagnosis.server.state === 'blocked' || hasFailedAfterBackOff(m));
 }
 
 /** A member cannot serve without the others, so its time counts only when none of them is still on its way. */

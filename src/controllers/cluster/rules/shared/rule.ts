@@ -46,6 +46,8 @@ export interface Act extends VerdictMessages {
   readonly isIndependent?: true;
   /** Clients cannot connect until the steps have their effect. So if admission overrides one, that is no mere warning. */
   readonly endsOutage?: true;
+  /** The steps repeat an attempt that has failed. They run as a quiet act, so that the plan goes on naming the cause. */
+  readonly isRetry?: true;
 }
 
 /** A verdict that executes nothing. `wait` ends by itself; for `stalled` a person must act. */
