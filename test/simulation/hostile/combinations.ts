@@ -17,6 +17,7 @@ export const dimensions = {
     'containerNotCreated',
     'gateClosed',
     'noNode',
+    'rejected',
     'stopsSlowly',
   ],
   /** `workingSpec`: a setting that has worked begins to fail. The last two are outside of the spec. */

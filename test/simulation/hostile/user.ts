@@ -56,7 +56,12 @@ export function editsAskedBy({ plan, conditions }: Partial<EtcdClusterStatus>): 
   const asked = entries.flatMap(({ reason, action }) =>
     action === undefined
       ? []
-      : [...(table[reason] ?? []), ...(action.includes('find what blocks') ? investigates : []), ...commandsIn(action)],
+      : [
+          ...(table[reason] ?? []),
+          ...(action.includes('find what blocks') ? investigates : []),
+          ...(action.includes('"paused":false') ? (['resumes the rollout'] as const) : []),
+          ...commandsIn(action),
+        ],
   );
   // A refusal keeps the reason of its step, and quotes Kubernetes.
   const quotesRefusal = /denied request|pod updates may not change/.test(JSON.stringify([plan, conditions]));

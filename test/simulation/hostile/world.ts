@@ -115,7 +115,7 @@ export class World {
     await editSpec(env, activityEdits[c.activity] ?? {});
     await this.#requestOperation();
     this.hasFault = c.cause !== 'noCause';
-    if (c.cause !== 'badSpec' && ['noNode', 'containerNotCreated', 'stopsSlowly'].includes(c.symptom))
+    if (c.cause !== 'badSpec' && ['noNode', 'rejected', 'containerNotCreated', 'stopsSlowly'].includes(c.symptom))
       await this.#drain();
   }
 
