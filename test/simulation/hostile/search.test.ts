@@ -21,6 +21,8 @@ const regressions = [
   'neverConnects,oneMember,replacement',
   // The advice for a learner that reaches no voter does not blame only the new spec.
   'one,neverConnects,workingSpec,revertsEarly',
+  // A voter that is not Ready leaves, although its label cannot be changed and its gate stays open.
+  'three,disk,tls,containerUnready,workingSpec,replacement,paused,changesVariable,beforeActivity,oldLabels,revertsEarly',
 ];
 
 function chosenCombinations(): readonly Combination[] {

@@ -28,11 +28,12 @@ export const isRefusalOfAct = (refusal: Refusal, act: Pick<Refusal, 'reason'> & 
 
 /**
  * Whether an act goes on without this patch of a Pod, if admission blocks it. A kubelet also looks at its Pod unasked,
- * and a member that leaves needs no labels and notes: its closed gate takes it out of the Services and the budget.
+ * and a member that leaves needs no labels and notes: a Pod that is not Ready is in no Service, and not healthy for the
+ * budget.
  */
 export function isOptionalPatch({ members }: Observed, step: Step): boolean {
   const pod = members.find((m) => 'uid' in step && m.pod?.uid === step.uid)?.pod;
-  if (step.kind === 'SetRole') return step.role === 'learner' && pod?.inQuorum === false;
+  if (step.kind === 'SetRole') return step.role === 'learner' && (pod?.inQuorum === false || pod?.ready === false);
   if (step.kind === 'SetServing') return pod?.stoppingSince !== undefined;
   return step.kind === 'TouchPod' || (step.kind === 'Latch' && step.latch.removed !== undefined);
 }
