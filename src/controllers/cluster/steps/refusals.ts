@@ -33,7 +33,7 @@ export const isRefusalOfAct = (refusal: Refusal, act: Pick<Refusal, 'reason'> & 
  */
 export function isOptionalPatch({ members }: Observed, step: Step): boolean {
   const pod = members.find((m) => 'uid' in step && m.pod?.uid === step.uid)?.pod;
-  if (step.kind === 'SetRole') return step.role === 'learner' && (pod?.inQuorum === false || pod?.ready === false);
+  if (step.kind === 'SetRole') return step.role === 'learner' && [pod?.inQuorum, pod?.ready].includes(false);
   if (step.kind === 'SetServing') return pod?.stoppingSince !== undefined;
   return step.kind === 'TouchPod' || (step.kind === 'Latch' && step.latch.removed !== undefined);
 }

@@ -136,8 +136,7 @@ function canSpareUnconfirmed(o: Observed, m: ObservedMember): boolean {
 
 function restart(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const version = versionOfCorrection(o, m);
-  if (version === undefined || !(differsFromSpecAt(o, m, version) || isRestartDue(o, m))) return passVersionGates(o);
-  if (isDowngradeUnconfirmed(o, m)) return passVersionGates(o);
+  if (version === undefined || !isRestartAllowed(o, m, version)) return passVersionGates(o);
   const unverified = waitForImage(o, m, version);
   if (unverified !== undefined) return unverified;
   const message = `The operator restarts ${m.name} first ${describeRestartPurpose(o, m)}, because it serves no clients.`;
@@ -152,14 +151,21 @@ function restart(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   );
 }
 
+const isRestartAllowed = (o: Observed, m: ObservedMember, version: string): boolean =>
+  (differsFromSpecAt(o, m, version) || isRestartDue(o, m)) && !isDowngradeUnconfirmed(o, m);
+
+/** The version in the tag of the image that the member's Pod has. */
+const imageVersionOf = ({ pod }: ObservedMember): string | undefined =>
+  /:v(\d[^@]*)/.exec(pod?.images?.[etcdContainerName] ?? '')?.[1];
+
 /**
  * The PVC records an older minor before the Pod gets it. If the downgrade was cancelled in between, etcd would not start
  * with that version, and only a quorum can tell.
  */
-function isDowngradeUnconfirmed(o: Observed, { pod, latch }: ObservedMember): boolean {
-  const running = /:v(\d[^@]*)/.exec(pod?.images?.[etcdContainerName] ?? '')?.[1];
+function isDowngradeUnconfirmed(o: Observed, m: ObservedMember): boolean {
+  const running = imageVersionOf(m);
   if (o.cluster.status?.downgrade === undefined || running === undefined) return false;
-  return isMinorAbove(running, latch.version ?? running) && (!o.membership.known || isVersionHeld(o));
+  return isMinorAbove(running, m.latch.version ?? running) && (!o.membership.known || isVersionHeld(o));
 }
 
 /** A process that possibly votes does not end for an image that is still being checked. */
