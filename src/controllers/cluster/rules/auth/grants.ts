@@ -89,9 +89,12 @@ function migratedUsersWarning(o: Observed): GrantWarning | undefined {
   };
 }
 
-/** Warns that Kubernetes or etcd has refused a change for an EtcdUser's account. */
+/** Warns that Kubernetes or etcd has refused a change of an EtcdUser's account, or of the NetworkPolicy for it. */
 function refusedStepWarning({ grants, refusals }: Observed): GrantWarning | undefined {
-  const [first] = grants === undefined ? [] : refusedQuietSteps(refusals);
+  if (grants === undefined) return undefined;
+  const first = refusedQuietSteps(refusals).find(
+    ({ reason }) => reason === 'ChangingUsers' || reason === 'ApplyingNetworkPolicy',
+  );
   return (
     first && {
       reason: 'UsersNotUpdated',

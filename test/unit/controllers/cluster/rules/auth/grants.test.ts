@@ -167,6 +167,17 @@ describe('warnings', () => {
     );
   });
 
+  test.each([
+    ['ChangingUsers', true],
+    ['ApplyingNetworkPolicy', true],
+    ['RecordingMembers', false],
+    ['CreatingMembers', false],
+  ] as const)('a refused quiet step of %s is a failed change for EtcdUsers: %s', (reason, isReported) => {
+    const refusal = { reason, code: 'Forbidden', message: 'denied', isLasting: true, since: now, at: now };
+    const o = { ...seen(given, whole), refusals: { 'quiet etcd-a': refusal } };
+    expect(reasonsOf(o).includes('UsersNotUpdated')).toBe(isReported);
+  });
+
   test('the warnings about isolation also hold for EtcdUsers', () => {
     const old: MemberModifier = (m) => (m.answer.reachable ? { ...m, answer: { ...m.answer, version: '3.5.10' } } : m);
     expect(reasonsOf(seen(given, whole, {}, three(old)))).toEqual([
