@@ -282,6 +282,10 @@ test/unit/controllers/cluster/loop/recovery/restore-settings.test.ts:
   - a restore in place stops no serving member while a container of a new one cannot be created
   - a restore in place stops no serving member while a certificate has expired
   - a corrected spec reaches a first member of a restore that does not come to serve
+test/unit/controllers/cluster/loop/recovery/restore-preflight.test.ts:
+  - a restore in place stops no serving member while the container runtime refuses a new etcd container
+  - a preflight Pod gets no PVC, and starts no etcd
+  - a preflight Pod that cannot run blocks no restore
 test/unit/controllers/cluster/loop/membership/roles-without-quorum.test.ts:
   - a recovery counts a member as a voter from its promotion on
   - no policy continues with the data of a learner that has got a new Pod

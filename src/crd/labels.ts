@@ -12,7 +12,7 @@ export const labels = {
   role: `${group}/role`,
   /** `true` on the Pod of a member whose readiness gate is open. Only for a client Service of the type LoadBalancer. */
   serving: `${group}/serving`,
-  /** On an image Pod: the member whose image the Pod checks. */
+  /** On an image Pod or a preflight Pod: the member whose image or container the Pod checks. */
   imagesFor: `${group}/images-for`,
   /** On the Pod that restores a snapshot: the member that gets the data. */
   restores: `${group}/restores`,

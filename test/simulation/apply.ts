@@ -206,6 +206,7 @@ const memberStepEffects: {
       ? {}
       : { pod: 'pulling', outdated: 'no', serves: 'no', image: parseImageVersion(image), ...faultAfterRestart(w, m) },
   CreateImagePod: (_, m) => (m.pod === 'none' ? {} : { tried: true }),
+  CreatePreflightPod: () => ({}),
   StopImagePod: () => ({}),
   DeleteImagePod: () => ({ tried: false }),
   // From now on, it belongs to nobody.

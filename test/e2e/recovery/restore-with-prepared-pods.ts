@@ -14,7 +14,7 @@ import {
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { etcdClusters, etcdOperations, podKind, quotaKind } from '../../support/e2e/kinds.ts';
 import { memberPods, namesOf } from '../../support/e2e/members.ts';
-import { uncreatableSidecarPolicy } from '../../support/e2e/mesh.ts';
+import { seccompProfilePolicy, uncreatableSidecarPolicy } from '../../support/e2e/mesh.ts';
 import { killOperator } from '../../support/e2e/operator.ts';
 import { expectPlacement } from '../../support/e2e/placement.ts';
 import { applyPolicy, mutatingPolicyKinds, type AnyKind } from '../../support/e2e/policies.ts';
@@ -154,7 +154,7 @@ const closedWindow = { maintenance: { windows: [{ schedule: '0 0 29 2 *', durati
 const fatalEdit = { etcd: { extraArgs: { 'log-outputs': '/logs/etcd.log' } } };
 
 /** Removes the policy, and does what the action says until the old members stop: an API server drops a policy late. */
-async function followAction(run: ScenarioRun, bindings: AnyKind, clusterID: string): Promise<void> {
+async function followAction(run: ScenarioRun, bindings: AnyKind, clusterID: string, mutation: string): Promise<void> {
   const { api, namespace } = run;
   await api.delete(bindings, { name: namespace });
   await until('the old members to stop', async () => {
@@ -164,7 +164,7 @@ async function followAction(run: ScenarioRun, bindings: AnyKind, clusterID: stri
     const pods = await api.list(podKind, { namespace, labels: labels.preparedFor });
     if (
       name !== undefined &&
-      pods.some(({ metadata, spec }) => metadata.name === name && spec?.containers.length === 2)
+      pods.some(({ metadata, spec }) => metadata.name === name && JSON.stringify(spec).includes(mutation))
     )
       await api.delete(podKind, { namespace, name });
     return { seen: status.plan?.message ?? '' };
@@ -194,7 +194,7 @@ const unproven: Scenario = {
     await expectServedThroughout(writer, 3);
 
     const later = await startWriter(run, 'etcd', { name: 'later-writer', rate: 20 });
-    await followAction(run, kinds[1], clusterID);
+    await followAction(run, kinds[1], clusterID, '"audit"');
     await untilCluster(run, 'etcd', 'to wait for the window with the restored data', ({ status }) => {
       const { kind, reason, message = '' } = status?.plan ?? {};
       assertInvariant(kind !== 'Stalled', `the restore has stalled: ${message}`);
@@ -211,4 +211,40 @@ const unproven: Scenario = {
   },
 };
 
-export const preparedRestores: readonly Scenario[] = [withAntiAffinity, withFullQuota, interrupted, unproven];
+/** Only the container runtime refuses the new etcd containers, and the policy selects only members. */
+const refusedByRuntime: Scenario = {
+  name: 'restore-refused-by-runtime',
+  level: 'full',
+  group: 'namespace',
+  onlyLocal: true,
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 }, { rate: 20 });
+    await createBackupClaim(run);
+    const written = await snapshotUnderLoad(writer, run);
+    const clusterID = (await getCluster(run, 'etcd')).status?.clusterID ?? '';
+    const kinds = await mutatingPolicyKinds(run);
+    const profile = 'missing.json';
+    await applyPolicy(run, { kinds, policy: seccompProfilePolicy(profile), binding: {}, shows: profile });
+
+    await requestSnapshotRestore(run, 'back', clusterID, 'first');
+    const { status: stalled } = await waitForPlan(run, 'etcd', 'NewMemberStuck');
+    const isNamed = stalled?.plan?.message.includes(profile) === true;
+    assertInvariant(stalled?.clusterID === clusterID && isNamed, `the stall is ${JSON.stringify(stalled?.plan)}`);
+    await expectServedThroughout(writer, 3);
+
+    await followAction(run, kinds[1], clusterID, profile);
+    await expectRestored(run, 'etcd', written, names);
+    await until('the preflight Pods to be deleted', async () => {
+      const left = await run.api.list(podKind, { namespace: run.namespace, labels: labels.imagesFor });
+      return left.length === 0 ? { is: true } : { seen: namesOf(left).join() };
+    });
+  },
+};
+
+export const preparedRestores: readonly Scenario[] = [
+  withAntiAffinity,
+  withFullQuota,
+  interrupted,
+  unproven,
+  refusedByRuntime,
+];

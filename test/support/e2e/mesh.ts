@@ -40,15 +40,27 @@ export function memberProxyPolicy(image: string, isReady: string): object {
   };
 }
 
+const isMemberOrProbe = `object.metadata.name == 'ordinary' || (has(object.metadata.labels) && '${labels.member}' in object.metadata.labels)`;
+
 /** A MutatingAdmissionPolicy spec that gives members and the probe of `applyPolicy` a container that lacks its Secret. */
 export function uncreatableSidecarPolicy(name: string, image: string): object {
   const type = 'Object.spec.containers.envFrom';
   const env = `, envFrom: [${type}{secretRef: ${type}.secretRef{name: "missing"}}]`;
   const sidecar = celContainer('containers', name, image, sleepUntilSigtermScript(0), env);
-  const isMember = `has(object.metadata.labels) && '${labels.member}' in object.metadata.labels`;
   return {
-    matchConditions: [{ name: 'member', expression: `object.metadata.name == 'ordinary' || (${isMember})` }],
+    matchConditions: [{ name: 'member', expression: isMemberOrProbe }],
     mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression: `[${jsonPatchAdd('containers/-', sidecar)}]` } }],
+    reinvocationPolicy: 'Never',
+  };
+}
+
+/** A MutatingAdmissionPolicy spec that gives members and the probe of `applyPolicy` this seccomp profile of the node. */
+export function seccompProfilePolicy(file: string): object {
+  const profile = `Object.spec.containers.securityContext.seccompProfile{type: "Localhost", localhostProfile: "${file}"}`;
+  const expression = `[${jsonPatchAdd('containers/0/securityContext/seccompProfile', profile)}]`;
+  return {
+    matchConditions: [{ name: 'member', expression: isMemberOrProbe }],
+    mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression } }],
     reinvocationPolicy: 'Never',
   };
 }

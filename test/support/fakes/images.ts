@@ -3,6 +3,7 @@ import { containersOf } from '../../../src/controllers/cluster/desired/container
 import { labels } from '../../../src/crd/labels.ts';
 import { podKind, type KubeObject, type Pod } from '../../../src/kube/objects.ts';
 import type { OtherClient } from './kube.ts';
+import { refusedByRuntime, type PodFault } from './pod-faults.ts';
 
 /** The version that an image reports, or why its container cannot start. */
 export type ImageBehavior = { readonly version: string } | { readonly reason: string; readonly message: string };
@@ -50,13 +51,13 @@ export class FakeImages {
     return undefined;
   }
 
-  async run(pod: Pod): Promise<void> {
+  async run(pod: Pod, fault?: PodFault): Promise<void> {
     const { namespace = '', name = '', uid } = pod.metadata ?? {};
     const { items } = await this.#kube.list(podKind, { namespace });
     // It goes with the Pod beside it, which has just been ended.
     if (!items.some(({ metadata }) => metadata?.uid === uid)) return;
     if (pod.status?.phase === 'Failed') return;
-    const status = (await this.#schedule(pod, { namespace, name })) ?? this.#statusOf(pod, { namespace, name });
+    const status = (await this.#schedule(pod, { namespace, name })) ?? this.#statusOf(pod, { namespace, name }, fault);
     await this.#kube.patch(podKind, { namespace, name }, patchOf(status), 'status');
   }
 
@@ -70,7 +71,9 @@ export class FakeImages {
   }
 
   /** One container after another: the next starts only when the last has ended. */
-  #statusOf(pod: Pod, at: { namespace: string; name: string }): object {
+  #statusOf(pod: Pod, at: { namespace: string; name: string }, fault: PodFault | undefined): object {
+    if (fault?.kind === 'runtimeRefuses')
+      return { phase: 'Pending', containerStatuses: [{ name: 'etcd', state: { waiting: refusedByRuntime } }] };
     let isOver = true;
     const states = containersOf(pod).map(({ name, image = '' }) => {
       const state = isOver ? this.#stateOf(at, name, image) : { waiting: { reason: 'PodInitializing' } };

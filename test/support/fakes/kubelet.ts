@@ -21,7 +21,15 @@ import type { FakeEtcd } from './etcd.ts';
 import { isFeederPod, runningFeederStatus } from './feeder-pod.ts';
 import { FakeImages, isImagePod, nodeOf } from './images.ts';
 import type { OtherClient } from './kube.ts';
-import { etcdWaitOf, terminationOf, timestamp, withDetails, type FaultOf, type PodFault } from './pod-faults.ts';
+import {
+  etcdWaitOf,
+  refusedByRuntime,
+  terminationOf,
+  timestamp,
+  withDetails,
+  type FaultOf,
+  type PodFault,
+} from './pod-faults.ts';
 import { FakeDisk } from './raft-log.ts';
 import type { CopyDisk } from './raft.ts';
 import { withResources, type ResizeBehavior } from './resize.ts';
@@ -192,7 +200,7 @@ export class FakeKubelet {
     if (this.#isOnLostNode(pod)) return;
     this.#blockIfNew(namespacedNameOf(pod).name);
     if (pod.metadata?.deletionTimestamp !== undefined) return this.#end(pod);
-    if (isImagePod(pod)) return this.images.run(pod);
+    if (isImagePod(pod)) return this.images.run(pod, this.faultOf?.(pod));
     const { name } = namespacedNameOf(pod);
     if (this.#broken.has(name) && this.#broken.get(name) === undefined) return;
     if (pod.spec?.nodeName === undefined) return this.#scheduleUnlessFaulty(pod);
@@ -393,7 +401,7 @@ export class FakeKubelet {
 
   async #runContainer(pod: Pod, sandbox: Sandbox, disk: FakeDisk): Promise<void> {
     if (this.#etcd.isRunning(sandbox.ip) || sandbox.hangsAtStart === true || this.#backsOff(pod, sandbox)) return;
-    const touched = pod.metadata?.annotations?.[annotations.touched];
+    const touched = touchOf(pod);
     if (touched === sandbox.touched && this.#awaitsTouch(sandbox)) return;
     sandbox.touched = touched;
     sandbox.triedAt = this.now();
@@ -403,7 +411,12 @@ export class FakeKubelet {
       sandbox.state = { waiting: { reason: 'CreateContainerConfigError', message } };
       return;
     }
-    this.#start(pod, sandbox, disk, ticket);
+    if (this.#isRefusedByRuntime(pod)) sandbox.state = { waiting: refusedByRuntime };
+    else this.#start(pod, sandbox, disk, ticket);
+  }
+
+  #isRefusedByRuntime(pod: Pod): boolean {
+    return this.faultOf?.(pod)?.kind === 'runtimeRefuses';
   }
 
   #awaitsTouch(sandbox: Sandbox): boolean {
@@ -476,6 +489,8 @@ const patchOf = (fields: { readonly spec?: object; readonly status?: object | un
   metadata: {},
   ...fields,
 });
+
+const touchOf = ({ metadata }: Pod): string | undefined => metadata?.annotations?.[annotations.touched];
 
 /** The UID of a Pod or PVC. */
 const uidOf = ({ metadata }: Pod | Claim): string => metadata?.uid ?? '';

@@ -15,6 +15,8 @@ export type PodFault =
   | { readonly kind: 'cannotDial' }
   /** Any container of the Pod. While an init container does not run, etcd does not start. One that runs needs no creation. */
   | { readonly kind: 'containerUnready' | 'containerCrashes' | 'containerNotCreated'; readonly container: string }
+  /** The container runtime refuses the container of etcd. A member's Pod gets that far only with its ticket. */
+  | { readonly kind: 'runtimeRefuses' }
   /** Only for a Pod that has no node yet. */
   | { readonly kind: 'noNode' }
   /** The kubelet does not admit the Pod, which ends at once. Only for a Pod that it has not started on. */
@@ -30,6 +32,10 @@ type ContainerStatus = Raw<V1ContainerStatus>;
 export const timestamp = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 
 const notCreated = { reason: 'CreateContainerConfigError', message: 'secret "missing" not found' };
+export const refusedByRuntime = {
+  reason: 'CreateContainerError',
+  message: 'failed to create containerd container: cannot load seccomp profile "/var/lib/kubelet/seccomp/missing.json"',
+};
 const backOff = { reason: 'CrashLoopBackOff', message: 'back-off 10s restarting failed container' };
 
 /** Why the kubelet does not create the container of etcd. */

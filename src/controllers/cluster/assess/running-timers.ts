@@ -34,7 +34,14 @@ export function runningTimers(o: Observed): readonly Timer[] {
       timerIf(m.pod?.finished === true && repeatedFailureOf(m) !== undefined, timer('ended', m)),
     ),
     ...(lacksPod && !awaitsRestore(successor) ? [timer('podless', successor)] : []),
+    ...preflightTimers(o),
   ];
+}
+
+function preflightTimers(o: Observed): readonly Timer[] {
+  const { successor, prepared = [] } = o;
+  if (successor === undefined || awaitsRestore(successor) || isPaused(o)) return [];
+  return prepared.flatMap((m) => timerIf(m.pod?.node !== undefined && !m.preflight, timer('unchecked', m)));
 }
 
 function memberTimers(o: Observed): readonly Timer[] {

@@ -8,7 +8,7 @@
 import type { V1Container } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
-import type { Pod, Raw } from '../../../kube/objects.ts';
+import type { ObjectMeta, Pod, Raw } from '../../../kube/objects.ts';
 import type { OperatorSettings } from '../../../process/settings.ts';
 import { hash } from '../../../values/hash.ts';
 import { memoizeByObject } from '../../../values/memo.ts';
@@ -36,8 +36,7 @@ export interface ImagePodInput {
 
 /** Builds the Pod that pulls the next etcd images on the node of a member, and runs `etcd --version` from each. */
 export function desiredImagePod(input: ImagePodInput): Pod {
-  const { cluster, spec, settings, member, uid, node, versions } = input;
-  const owner = { apiVersion: 'v1', kind: 'Pod', name: member, uid, controller: true, blockOwnerDeletion: false };
+  const { spec, settings, node, versions } = input;
   const last = versions.at(-1) ?? '';
   // One after another, so the Pod never asks for more than one member does.
   const initContainers = versions.slice(0, -1).map((version) => versionContainer(input, version));
@@ -46,17 +45,13 @@ export function desiredImagePod(input: ImagePodInput): Pod {
     spec: agentSpecOf(input),
     stands: 'ForMember',
     metadata: {
-      name: imagePodName(member),
-      namespace: cluster.namespace,
-      // Without the UID of the cluster, which Services and the PodDisruptionBudget select: this Pod is no member.
-      labels: { [labels.name]: 'etcd', [labels.cluster]: cluster.name, [labels.imagesFor]: member },
+      ...imagePodMetadata(input, 'etcd'),
       annotations: {
         [annotations.podHash]: imagePodHash(spec, settings, versions),
         [annotations.version]: last,
         [annotations.triedSince]: String(input.since),
         ...imagesAnnotation([...initContainers, ...containers]),
       },
-      ownerReferences: [owner],
     },
     work: {
       ...commonPodFields(spec, settings),
@@ -66,6 +61,17 @@ export function desiredImagePod(input: ImagePodInput): Pod {
     },
   });
 }
+
+export const imagePodMetadata = (
+  { cluster, member, uid }: Pick<ImagePodInput, 'cluster' | 'member' | 'uid'>,
+  appName: string,
+): ObjectMeta => ({
+  name: imagePodName(member),
+  namespace: cluster.namespace,
+  // Without the UID of the cluster, which Services and the PodDisruptionBudget select: this Pod is no member.
+  labels: { [labels.name]: appName, [labels.cluster]: cluster.name, [labels.imagesFor]: member },
+  ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: member, uid, controller: true, blockOwnerDeletion: false }],
+});
 
 /**
  * The same Pod, tolerating all NoSchedule taints. A member keeps running on a node that gets a cordon or a taint. Some

@@ -121,8 +121,9 @@ export const joinUnlistedMember = (
   reads: KubeReads,
 ): ObservedMember => {
   const noEtcd: EtcdReads = { answers: {}, membership: { known: false, why: 'it has not started' } };
+  const imagePod = imagePodOf(reads, parts.name, parts.pod);
   const withoutRestorePods = { ...reads, restorePods: [] };
-  return joinMember(cluster, { ...parts, imagePod: undefined, ticket: undefined }, withoutRestorePods, noEtcd);
+  return joinMember(cluster, { ...parts, imagePod, ticket: undefined }, withoutRestorePods, noEtcd);
 };
 
 /** Adds the quota from the arguments of the Pod if the answer has none. etcd reports it only from 3.6.6 on. */

@@ -13,6 +13,7 @@ import type { ImagePodFacts } from './image-pod.ts';
 import type { Latch } from './latch.ts';
 import { unreservedMetadata, orphanFacts, type LabelsAndAnnotations } from './metadata.ts';
 import type { PodFacts } from './pod.ts';
+import type { Preflight } from './restore/preflight.ts';
 import type { RestorePodFacts } from './restore/restore.ts';
 import type { UncreatedContainer } from './restore/uncreated.ts';
 
@@ -59,6 +60,8 @@ export interface PreparedMember extends ObservedMember {
   readonly isPinned: boolean;
   /** A container beside etcd that the kubelet has not created. Absent if it has created all. */
   readonly uncreated?: UncreatedContainer;
+  /** The result of its `imagePod`. Absent if that is missing, terminating, or of an earlier Pod. */
+  readonly preflight?: Preflight;
 }
 
 // The Service of a member, which keeps the address that its peers use.

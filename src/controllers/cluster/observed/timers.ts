@@ -48,6 +48,8 @@ const timerKinds = {
   stranded: byName,
   /** The member of a restore in place has its data, and no Pod. */
   podless: byName,
+  /** A restore in place has its data, and a prepared Pod has a node, but no preflight Pod. */
+  unchecked: ({ name, pod }: ObservedMember) => [name, pod?.uid],
   /** A learner that somebody else added has never started. */
   stray: ({ id }: ListedMember) => [id],
   /** A volume is smaller than its PVC requests. */

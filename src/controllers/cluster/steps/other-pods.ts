@@ -1,11 +1,14 @@
 // Steps on Pods that are no members.
 import { isKubeRejection } from '../../../errors.ts';
+import type { Kube } from '../../../kube/kube.ts';
 import { podKind, type Pod } from '../../../kube/objects.ts';
 import { formatList } from '../../../values/sentence.ts';
 import { createAgentPod } from '../../agent-pod/create.ts';
+import { clusterName } from '../assess/identity.ts';
 import { containersOf } from '../desired/container.ts';
 import { withNodeName, toleratingNoSchedule, withoutRequests } from '../desired/image-pod.ts';
 import { imagePodName, restorePodName } from '../desired/names.ts';
+import { desiredPreflightPod } from '../desired/preflight-pod.ts';
 import { withFullRequests } from '../desired/restore-pod.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -17,22 +20,29 @@ import { namespacedName, type StepDefinitions } from './definition.ts';
 export type ImagePodStep =
   /** `unscheduledOn`: the scheduler did not put the last such Pod on this node. */
   | { readonly kind: 'CreateImagePod'; readonly member: string; readonly pod: Pod; readonly unscheduledOn?: string }
+  /** `uid`: that of the member's Pod. */
+  | { readonly kind: 'CreatePreflightPod'; readonly member: string; readonly uid: string; readonly node: string }
   | { readonly kind: 'StopImagePod'; readonly member: string; readonly uid: string }
   | { readonly kind: 'DeleteImagePod'; readonly member: string; readonly uid: string };
 
 /** How to execute and describe each step on an image check Pod. */
 export const imagePodSteps: StepDefinitions<ImagePodStep> = {
   CreateImagePod: {
-    execute({ kube }, _, { pod, unscheduledOn }) {
-      const placed = [
-        ...(unscheduledOn === undefined ? [] : [withNodeName(pod, unscheduledOn)]),
-        toleratingNoSchedule(pod),
-      ];
-      const [first = pod, ...others] = [...placed, pod].flatMap((each) => [withoutRequests(each), each]);
-      return createFirstAccepted((each) => kube.create(podKind, each), first, ...others);
-    },
+    execute: ({ kube }, _, { pod, unscheduledOn }) => createBesideMember(kube, pod, unscheduledOn),
     describe: ({ pod }) =>
       `creates the Pod ${pod.metadata?.name ?? ''}, which runs once on the member's node: ${formatList(containersOf(pod).map(({ image }) => image ?? ''))}`,
+  },
+  // The Pod is read here, because an observation, and so a dump, must not have the values of its variables.
+  CreatePreflightPod: {
+    execute({ kube }, o, step) {
+      const input = { ...step, cluster: clusterName(o), spec: o.cluster.spec };
+      return kube
+        .get(podKind, namespacedName(o, step.member))
+        .then((stored) => createBesideMember(kube, desiredPreflightPod(input, stored), step.node));
+    },
+    describe: ({ member, node }) =>
+      `creates the Pod ${imagePodName(member)}, which tries the etcd container on ${node}`,
+    target: ({ member }) => preflightTarget(member),
   },
   // The kubelet ends all containers of a Pod whose deadline has passed, and keeps their logs.
   StopImagePod: {
@@ -48,6 +58,16 @@ export const imagePodSteps: StepDefinitions<ImagePodStep> = {
     describe: ({ uid }) => `deletes the image Pod with UID ${uid}`,
   },
 };
+
+/** Not the name of the member, so that a refusal of this Pod does not count as one of the member. */
+export const preflightTarget = (member: string): string => `Pod ${imagePodName(member)}`;
+
+/** `bindTo`: the node to which the Pod is bound without the scheduler, if policies allow that. */
+function createBesideMember(kube: Kube, pod: Pod, bindTo: string | undefined): Promise<Pod> {
+  const placed = [...(bindTo === undefined ? [] : [withNodeName(pod, bindTo)]), toleratingNoSchedule(pod)];
+  const [first = pod, ...others] = [...placed, pod].flatMap((each) => [withoutRequests(each), each]);
+  return createFirstAccepted((each) => kube.create(podKind, each), first, ...others);
+}
 
 /**
  * Creates the first form of a Pod that policies accept. A LimitRange with a minimum refuses one that requests nothing,

@@ -4,7 +4,8 @@ import type { KubeObject } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { restorePodName, ticketName, type ClusterName } from '../../desired/names.ts';
 import { latchOf } from '../../observed/latch.ts';
-import type { PreparedMember } from '../../observed/member.ts';
+import type { ObservedMember, PreparedMember } from '../../observed/member.ts';
+import { preflightOf, type Preflight } from '../../observed/restore/preflight.ts';
 import { uncreatedContainerOf } from '../../observed/restore/uncreated.ts';
 import { findMemberClaim, hasClusterUID, isOwned, joinUnlistedMember } from '../join.ts';
 import type { KubeReads } from '../kube.ts';
@@ -33,11 +34,12 @@ export function splitPrepared(
     const pod = find(reads.pods, names, name);
     const claim = find(reads.claims, withOwnClaim, name);
     const service = find(reads.services.filter(hasClusterUID(cluster)), withOwnClaim, name);
+    const member = joinUnlistedMember(cluster, { name, pod, claim, service }, reads);
     return {
-      ...joinUnlistedMember(cluster, { name, pod, claim, service }, reads),
+      ...member,
       token: tokenOf(claim) ?? tokenOf(pod) ?? '',
       isPinned: pod?.metadata?.annotations?.[annotations.pinnedTo] !== undefined,
-      ...withoutUndefined({ uncreated: pod && uncreatedContainerOf(pod) }),
+      ...withoutUndefined({ uncreated: pod && uncreatedContainerOf(pod), preflight: preflightOfMember(reads, member) }),
     };
   });
   const others = {
@@ -48,6 +50,11 @@ export function splitPrepared(
     services: reads.services.filter((each) => !withOwnClaim.has(nameOf(each))),
   };
   return { prepared, others };
+}
+
+function preflightOfMember({ imagePods }: KubeReads, { imagePod }: ObservedMember): Preflight | undefined {
+  const pod = imagePods.find(({ metadata }) => imagePod?.deleting === false && metadata?.uid === imagePod.uid);
+  return pod && preflightOf(pod);
 }
 
 /** An earlier release does not know the label, and leaves it on a member that it starts. */

@@ -1,6 +1,6 @@
 // Creates the members of a new etcd cluster while its data is restored, so that their Pods start at the same time as
 // the restore Pod. A quiet rule, because the restore needs none of this: a refusal changes no condition.
-import { clusterName } from '../../assess/identity.ts';
+import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { mediumOfNewMembers } from '../../assess/medium.ts';
 import { hasCertificates } from '../../assess/tls/tls.ts';
 import { wantedSize } from '../../assess/wanted.ts';
@@ -11,6 +11,7 @@ import { unusedMemberNames } from '../../steps/member.ts';
 import type { Step } from '../../steps/step.ts';
 import { actIfAny, type Rule } from '../shared/rule.ts';
 import { optionalBackupHash, isRestoringFromBackup } from './from-backup.ts';
+import { preflightSteps } from './preflight.ts';
 import {
   isFirstScheduled,
   nodeForFirstPod,
@@ -21,6 +22,7 @@ import {
   prepareFirstPodStep,
   prepareJoiningSteps,
 } from './prepared.ts';
+import { hasServingMembers } from './ready-to-replace.ts';
 
 export const preparationRule: Rule = {
   name: 'preparation',
@@ -31,7 +33,8 @@ export const preparationRule: Rule = {
     if (preparation === undefined || isRoomNeeded(o) || isRestoreDoubtful(o, preparation)) return undefined;
     if (!hasCertificates(o, notedTLS(preparation.first.latch))) return undefined;
     const steps = isFirstScheduled(o, preparation) ? joiningSteps(o, preparation) : firstPodSteps(o, preparation);
-    return actIfAny('CreatingMembers', 'The operator prepares the members of the new cluster.', steps);
+    const message = 'The operator prepares the members of the new cluster.';
+    return actIfAny('CreatingMembers', message, [...steps, ...allPreflightSteps(o, preparation)]);
   },
 };
 
@@ -60,6 +63,12 @@ function joiningSteps(o: Observed, preparation: Preparation): Step[] {
   const withoutPod = joining.filter(({ pod, claim }) => pod === undefined && claim?.deleting === false);
   const missing = unusedMemberNames(o, Math.max(0, wantedSize(o) - 1 - joining.length));
   return prepareJoiningSteps(o, preparation, [...withoutPod.map(({ name }) => name), ...missing]);
+}
+
+/** Only while old members serve: otherwise nothing waits for the result. */
+function allPreflightSteps(o: Observed, { firstPrepared, joining }: Preparation): Step[] {
+  if (firstPrepared === undefined || latchedClusterID(o) === undefined || !hasServingMembers(o)) return [];
+  return [firstPrepared, ...joining].flatMap((m) => preflightSteps(o, m));
 }
 
 /** By the prefix, because a member whose PVC was refused gets another name at the next attempt. */

@@ -10,6 +10,7 @@ import { presumedVoters } from '../../assess/members.ts';
 import { formatChangedFields, trialOf } from '../../assess/rollout/trial.ts';
 import { targetTLS } from '../../assess/tls/tls.ts';
 import { specProblems } from '../../assess/wanted.ts';
+import { imagePodName } from '../../desired/names.ts';
 import { notedTLS, usesTLS, wantedTLS } from '../../desired/tls.ts';
 import type { ObservedMember, PreparedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -18,6 +19,7 @@ import { clusterResourceRef, kubectl } from '../shared/commands.ts';
 import { act, stalled, withLowPriority, type Held, type RuleVerdict } from '../shared/rule.ts';
 import { explainStuckPods } from '../shared/terminating.ts';
 import { canClientsWrite, hasUnprovenEdit, rollOutAdvice, rollOutNowCommand, withProvenSpec } from './deferred-edit.ts';
+import { isPreflightPending } from './preflight.ts';
 import { preparationOf, type Preparation, firstPodRefusal, isRoomNeeded, prepareFirstPodStep } from './prepared.ts';
 import { versionOfData } from './recovery-version.ts';
 import { waitForCertificates, waitForData, type RestoreContext } from './restore.ts';
@@ -34,7 +36,8 @@ export function waitUntilMembersCanStart(
     waitForProvenSpec(o, context) ??
     waitForValidSettings(o, context) ??
     stallOnUncreatedContainer(o, context) ??
-    waitForFirstPod(o, context)
+    waitForFirstPod(o, context) ??
+    waitForPreflight(o, context)
   );
 }
 
@@ -68,7 +71,7 @@ function waitForRollout(o: Observed, context: RestoreContext, why: string): Held
 }
 
 /** With a quorum, members serve reads and open connections, also while the cluster is not Available. */
-const hasServingMembers = (o: Observed): boolean => o.membership.known || canClientsWrite(o);
+export const hasServingMembers = (o: Observed): boolean => o.membership.known || canClientsWrite(o);
 
 /** The open connections of the old members outlive a certificate. New members could open none. */
 function stallOnExpiredCertificate(o: Observed, { impact }: RestoreContext, tls: MemberTLS): Held | undefined {
@@ -89,10 +92,24 @@ function stallOnUncreatedContainer(o: Observed, context: RestoreContext): Held |
     if (m.pod?.deleting !== false) return undefined;
     if (diagnose(o, m).server.state === 'blocked') return memberProblem(o, m);
     if (m.uncreated?.problem !== undefined) return `its container ${m.uncreated.name}: ${m.uncreated.problem}`;
-    return m === firstPrepared ? o.missingVariable : undefined;
+    return (m === firstPrepared ? o.missingVariable : undefined) ?? preflightProblem(m);
   };
   const stuck = [firstPrepared, ...joining].find((m) => problemOf(m) !== undefined);
   return stuck && stallOnPod(o, context, stuck, problemOf(stuck) ?? '');
+}
+
+const preflightProblem = ({ preflight, pod }: PreparedMember): string | undefined =>
+  preflight?.state === 'failed' ? `on ${pod?.node ?? ''}: ${preflight.problem}` : undefined;
+
+/** Not for a joining member whose own Pod is still starting: the restore does not wait for that either. */
+function waitForPreflight(o: Observed, context: RestoreContext): Held | undefined {
+  const { firstPrepared, joining = [] } = preparationOf(o) ?? {};
+  if (firstPrepared === undefined || !hasServingMembers(o)) return undefined;
+  const isAwaited = (m: PreparedMember) => awaits(diagnose(o, m).server, 'ticket') && isPreflightPending(o, m);
+  const m = [firstPrepared, ...joining].find(isAwaited);
+  if (m === undefined) return undefined;
+  const message = `The data is complete. The Pod ${imagePodName(m.name)} checks that the new etcd container can run.`;
+  return waitForData({ ...context, next: 'The operator then stops the old members.' }, message);
 }
 
 /**

@@ -274,7 +274,7 @@ test('a restore in place begins again when its PVC is deleted', async () => {
   await env.others.delete(claimKind, { ...at, name }, metadata?.uid ?? '');
   await passes(env, operator);
   const now = uidsOf(await list(env, podKind));
-  expect(before).toHaveLength(2);
+  expect(namesOf(before)).toEqual([name, `${name}-image`, `${name}-restore`]);
   expect(uidsOf(before).filter((uid) => now.includes(uid))).toEqual([]);
   expect(namesOf(await list(env, podKind))).toContain(`${name}-restore`);
 });

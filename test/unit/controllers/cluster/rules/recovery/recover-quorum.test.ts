@@ -309,7 +309,8 @@ describe('the last snapshot', () => {
       noPod(),
       latch({ restored: { state: 'done', manifest: 'nightly.json' }, peerTLS: 'On', clientTLS: 'Require' }),
     );
-    const prepared = [{ ...member('v', awaitingTicket()), token: 't', isPinned: false }];
+    const preflight = { state: 'passed' } as const;
+    const prepared = [{ ...member('v', awaitingTicket()), token: 't', isPinned: false, preflight }];
     const isRestored: Modifier = (o) => ({ ...o, successor, prepared });
     expect(begun(secured, isRestored)).toMatchObject({ kind: 'wait', reason: 'WaitingForCertificates' });
     expect(begun(secured, isRestored, issued)?.reason).toBe('ReplacingData');

@@ -1,0 +1,44 @@
+// What the preflight Pod of a prepared member shows about its etcd container. Pure.
+import type { Pod } from '../../../../kube/objects.ts';
+import { foreignContainerProblem, lastStartProgressOf } from '../../../agent-pod/state.ts';
+import { etcdContainerName as etcd } from '../../desired/container.ts';
+import {
+  containerStatuses,
+  formatTermination,
+  hasEnded,
+  isTransient,
+  lacksImage,
+  oneShotContainerProblem,
+  unscheduledMessage,
+  type TerminatedState,
+} from '../container.ts';
+
+/** `inconclusive`: the preflight Pod itself cannot run, which says nothing about the member. */
+export type Preflight =
+  | { readonly state: 'pending'; readonly progressedAt: number }
+  | { readonly state: 'passed' | 'inconclusive' }
+  | { readonly state: 'failed'; readonly problem: string };
+
+export function preflightOf(pod: Pod): Preflight {
+  const end = lastEndOf(pod);
+  if (end?.exitCode === 0) return { state: 'passed' };
+  if (cannotRun(pod)) return { state: 'inconclusive' };
+  const problem = end === undefined ? oneShotContainerProblem(pod, etcd) : formatTermination(end);
+  return problem === undefined || isTransient(problem)
+    ? { state: 'pending', progressedAt: lastStartProgressOf(pod) ?? 0 }
+    : { state: 'failed', problem: problem.replace(creationErrorPrefix, '') };
+}
+
+function lastEndOf(pod: Pod): TerminatedState | undefined {
+  const { state, lastState } = { ...containerStatuses(pod).find(({ name }) => name === etcd) };
+  return state?.terminated ?? lastState?.terminated;
+}
+
+/** With this prefix, the message of a plan has no room for the cause. */
+const creationErrorPrefix = /^CreateContainerError: (failed to create \w+ container: )?/;
+
+/** The member's own Pod shows whether the image can be pulled: admission can have rewritten it twice here. */
+const cannotRun = (pod: Pod): boolean =>
+  hasEnded(pod) ||
+  lacksImage(pod, etcd) ||
+  (unscheduledMessage(pod) ?? foreignContainerProblem(pod, [etcd])) !== undefined;
