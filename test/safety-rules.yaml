@@ -54,6 +54,10 @@ test/unit/controllers/cluster/loop/membership/unready-members.test.ts:
   - a cluster without a Ready Pod is not Available
   - writes end with the quorum, and not with the last Ready Pod
   - a RecoverQuorum is void once the quorum was back, also without a Ready Pod
+test/unit/controllers/cluster/loop/network/outdated-endpoints.test.ts:
+  - a cluster without a member in its EndpointSlices is not Available
+  - no member that serves is stopped while another is missing from the EndpointSlices
+  - outdated EndpointSlices restart no member, and hold back no repair
 test/unit/controllers/cluster/rules/membership/unready.test.ts:
   - a voter that stays unready ends Ready, whatever the cause
   - a cluster that is stuck with fewer voters is Degraded

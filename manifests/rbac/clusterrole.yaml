@@ -90,6 +90,10 @@ rules:
   - apiGroups: ['']
     resources: [services]
     verbs: [get, list, watch, create, patch, delete]
+  # Whether the client Service leads to the members. Without it, the operator takes each Ready Pod for an endpoint.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list, watch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, watch, create, patch, delete]

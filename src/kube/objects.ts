@@ -2,6 +2,7 @@
 import type {
   EventsV1Event,
   V1ConfigMap,
+  V1EndpointSlice,
   V1Lease,
   V1Namespace,
   V1NetworkPolicy,
@@ -41,6 +42,7 @@ export type ConfigMap = Raw<V1ConfigMap>;
 export type Secret = Raw<V1Secret>;
 /** A Kubernetes Service. */
 export type Service = Raw<V1Service>;
+export type EndpointSlice = Raw<V1EndpointSlice>;
 export type ServiceAccount = Raw<V1ServiceAccount>;
 /** A PodDisruptionBudget. */
 export type DisruptionBudgetObject = Raw<V1PodDisruptionBudget>;
@@ -108,6 +110,13 @@ export const serviceAccountKind: Kind<ServiceAccount> = {
 };
 
 export const serviceKind: Kind<Service> = { apiVersion: 'v1', kind: 'Service', plural: 'services', namespaced: true };
+export const endpointSliceKind: Kind<EndpointSlice> = {
+  apiVersion: 'discovery.k8s.io/v1',
+  kind: 'EndpointSlice',
+  plural: 'endpointslices',
+  namespaced: true,
+};
+
 export const disruptionBudgetKind: Kind<DisruptionBudgetObject> = {
   apiVersion: 'policy/v1',
   kind: 'PodDisruptionBudget',

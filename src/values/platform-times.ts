@@ -47,6 +47,12 @@ export const podResizeTimeoutMs = 120_000;
  */
 export const readinessUpdateTimeoutMs = 15_000;
 
+/**
+ * How long a Ready Pod can be missing from the EndpointSlices before it counts as getting no clients. Their controller
+ * needs less than a second, but by default sends only 20 requests a second for all Services.
+ */
+export const endpointUpdateTimeoutMs = 30_000;
+
 /** The time for EndpointSlices and kube-proxy to follow a Pod that is not Ready. `minSyncPeriod` is a second. */
 export const proxyPropagationMs = 2_000;
 

@@ -58,6 +58,7 @@ import { placementSpread } from './membership/placement-spread.ts';
 import { placementRestore, placementStandby } from './membership/placement-of-restores-and-standbys.ts';
 import { placementFive } from './membership/placement-of-five-members.ts';
 import { placementReplacements, placementRequired } from './membership/placement-of-replacements.ts';
+import { outdatedEndpoints } from './admission/outdated-endpoints.ts';
 import { platform } from './admission/platform-security-profile.ts';
 import { pluginOperations } from './plugin/daily-operations.ts';
 import { plugin, releasedPlugin } from './plugin/status-and-report.ts';
@@ -204,6 +205,7 @@ export const scenarios: readonly Scenario[] = [
   ...policies,
   admissionOfPods,
   admissionOfObjects,
+  outdatedEndpoints,
   ...preparedRestores,
   agentsUnderPolicies,
   platform,

@@ -2784,7 +2784,7 @@ spec:
                       heldBackBy:
                         type: string
                         maxLength: 253
-                        description: "What keeps clients from a healthy voter: container NAME, readiness gate NAME, deletion or kubelet. Absent while its Pod is Ready."
+                        description: "What keeps clients from a healthy voter: container NAME, readiness gate NAME, deletion, kubelet or EndpointSlices. Absent while it gets clients."
                       degraded:
                         type: string
                         maxLength: 32

@@ -12,6 +12,7 @@ import {
   disruptionBudgetKind,
   claimKind,
   configMapKind,
+  endpointSliceKind,
   networkPolicyKind,
   nodeKind,
   podKind,
@@ -47,7 +48,7 @@ import { stepTargetOf } from './steps/step.ts';
 import { CreationLimiter } from './scheduling/creation-limiter.ts';
 import { observeWithoutReconciling } from './observe-read-only.ts';
 import { RestartLimiter } from './scheduling/restart-limiter.ts';
-import { onNodeChange, onPodTermination } from './watch-filters.ts';
+import { isSliceOfOtherService, onNodeChange, onPodTermination } from './watch-filters.ts';
 
 export interface ClusterControllerOptions extends ControllerOptions {
   readonly etcd: Etcd;
@@ -197,6 +198,7 @@ function createChangeListener(
     return isObjectOfKind(etcdClusters, object) ? clusterChanged(key, object, change) : enqueue(key, change, kind);
   };
   return (kind, object, change) => {
+    if (kind === endpointSliceKind && isSliceOfOtherService(object)) return undefined;
     if (!isObjectOfKind(etcdOperations, object)) return changed(kind, object, change);
     memory.operations.note(object);
     return isRelevantOperationChange(object, change) ? changed(kind, object, change) : undefined;
@@ -288,6 +290,8 @@ function watchedResources(namespaces: readonly string[]): readonly WatchTarget[]
     { kind: etcdSnapshotSchedules, scope, optional: true },
     { kind: etcdUsers, scope, optional: true },
     { kind: networkPolicyKind, scope: { ...scope, labels: ours }, optional: true },
+    // They inherit the labels of their Service.
+    { kind: endpointSliceKind, scope: { ...scope, labels: ours }, optional: true },
     ...[podKind, claimKind, configMapKind, serviceKind, disruptionBudgetKind].map((kind): WatchTarget => ({
       kind,
       scope: { ...scope, labels: ours },

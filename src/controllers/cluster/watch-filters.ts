@@ -1,10 +1,13 @@
-// Filters the watch events of Pods and Nodes for the changes that matter.
+// Filters the watch events of Pods, Nodes and EndpointSlices for the changes that matter.
+import { labels } from '../../crd/labels.ts';
 import type { KubeObject, Pod } from '../../kube/objects.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { hash } from '../../values/hash.ts';
+import { clientServiceName } from './desired/names.ts';
 import { memberNameOfObject } from './observe/join.ts';
 import type { NodeCache } from './observe/node-cache.ts';
 import type { WatchedZones } from './observe/zones.ts';
+import { serviceNameLabel } from './observed/endpoints.ts';
 import { nodeFacts, zonalNode, type NodeObject } from './observed/node.ts';
 
 // Detects when the Pod of a member begins to terminate, and when it is gone. In between, a Pod can change again and
@@ -57,3 +60,7 @@ function nodeFingerprint(node: NodeObject): string {
   const taints = (node.spec?.taints ?? []).map(({ key, value = '', effect }) => `${key}=${value}:${effect}`).sort();
   return JSON.stringify([nodeFacts(node), taints, hash(node.metadata?.labels), node.metadata?.deletionTimestamp]);
 }
+
+/** Whether an EndpointSlice belongs to another Service than the one for clients. No decision depends on it. */
+export const isSliceOfOtherService = ({ metadata }: KubeObject): boolean =>
+  metadata?.labels?.[serviceNameLabel] !== clientServiceName(metadata?.labels?.[labels.cluster] ?? '');

@@ -99,7 +99,7 @@ export const personReasons = {
     'Read the log of the sidecar, and correct or remove it: in `pod.sidecars`, or in the tool that injects it. The operator replaces no member for it.',
   ),
   MemberNotReady: person(
-    'The Pod of a healthy voter has not been Ready for five minutes, so it gets no clients.',
+    'The Pod of a healthy voter has not been Ready for five minutes, or not in the EndpointSlices, so it gets no clients.',
     'Correct what the message names, such as the controller of a readiness gate. The operator replaces no member for it.',
   ),
   RolloutStalled: person(

@@ -18,7 +18,7 @@ export const memberStatusSchema = object('A member of the cluster, or one that i
   healthy: flag('The member answers, and is connected to a quorum.'),
   heldBackBy: Type.Optional(
     text(
-      'What keeps clients from a healthy voter: container NAME, readiness gate NAME, deletion or kubelet. Absent while its Pod is Ready.',
+      'What keeps clients from a healthy voter: container NAME, readiness gate NAME, deletion, kubelet or EndpointSlices. Absent while it gets clients.',
     ),
   ),
   degraded: Type.Optional(

@@ -114,6 +114,7 @@ describe('the ServiceAccount', () => {
     ['/persistentvolumeclaims', ['get', 'list', 'watch', 'create', 'patch', 'delete']],
     ['/configmaps', ['get', 'list', 'watch', 'create', 'patch', 'delete']],
     ['/services', ['get', 'list', 'watch', 'create', 'patch', 'delete']],
+    ['discovery.k8s.io/endpointslices', ['list', 'watch']],
     ['policy/poddisruptionbudgets', ['get', 'watch', 'create', 'patch', 'delete']],
     ['policy/poddisruptionbudgets/status', ['patch']],
     ['networking.k8s.io/networkpolicies', ['get', 'watch', 'create', 'patch', 'delete']],

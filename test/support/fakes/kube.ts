@@ -146,6 +146,15 @@ export class FakeKube implements Kube {
     this.#server.letCollectorGo();
   }
 
+  /** Keeps all EndpointSlices as they are, as if their controller could not write. */
+  holdEndpoints(): void {
+    this.#server.holdEndpoints();
+  }
+
+  letEndpointsGo(): void {
+    this.#server.letEndpointsGo();
+  }
+
   /** Ends every watch, normally or with an error. */
   endWatches(error?: KubeError): void {
     this.#server.history.end(error);

@@ -1,11 +1,18 @@
 // An apiserver in memory, with the behaviour that the operator depends on and nothing else; test/contract holds it to a
-// real one. What other controllers do of themselves is here too: garbage collection (collector.ts), and claims kept
-// while a Pod uses them.
+// real one. What other controllers do of themselves is here too: garbage collection (collector.ts), EndpointSlices
+// (endpoints.ts), and claims kept while a Pod uses them.
 import { KubeError } from '../../../src/errors.ts';
 import type { Name, Patch, Scope, Subresource } from '../../../src/kube/kube.ts';
-import { disruptionBudgetKind, podKind, type KubeObject } from '../../../src/kube/objects.ts';
+import {
+  disruptionBudgetKind,
+  endpointSliceKind,
+  podKind,
+  serviceKind,
+  type KubeObject,
+} from '../../../src/kube/objects.ts';
 import { admitsAll, type AdmissionPolicy } from './admission.ts';
 import { collectGarbage, type GarbageCollection } from './collector.ts';
+import { endpointSliceOf } from './endpoints.ts';
 import { applyEviction } from './evictions.ts';
 import {
   applyFields,
@@ -72,6 +79,7 @@ export class FakeServer {
   #lastUid = 0;
   #collecting = false;
   #collects = true;
+  #heldSlices: readonly StoredObject[] | undefined;
 
   constructor(options: ServerOptions, history = new FakeWatchHistory()) {
     this.#options = options;
@@ -86,6 +94,7 @@ export class FakeServer {
     fork.#logs = new Map(this.#logs);
     fork.#lastUid = this.#lastUid;
     fork.#collects = this.#collects;
+    fork.#heldSlices = this.#heldSlices;
     if (this.#collecting) fork.#collectSoon();
     return fork;
   }
@@ -96,9 +105,24 @@ export class FakeServer {
   }
 
   list(kind: AnyKind, scope: Scope): { items: StoredObject[]; resourceVersion: string } {
-    const items = this.#items().filter((item) => isOfKind(kind, item) && inScope(scope, item));
+    const all = kind.kind === endpointSliceKind.kind ? (this.#heldSlices ?? this.#slices(scope)) : this.#items();
+    const items = all.filter((item) => isOfKind(kind, item) && inScope(scope, item));
     items.sort((a, b) => (keyOf(kind, nameOf(a)) < keyOf(kind, nameOf(b)) ? -1 : 1));
     return { items, resourceVersion: String(this.history.version) };
+  }
+
+  #slices({ namespace }: Scope): StoredObject[] {
+    const scope = namespace === undefined ? {} : { namespace };
+    const { items: pods } = this.list(podKind, scope);
+    return this.list(serviceKind, scope).items.map((service) => endpointSliceOf(service, pods));
+  }
+
+  holdEndpoints(): void {
+    this.#heldSlices = this.#slices({});
+  }
+
+  letEndpointsGo(): void {
+    this.#heldSlices = undefined;
   }
 
   create(kind: AnyKind, object: KubeObject, { dryRun }: DryRun = {}): StoredObject {

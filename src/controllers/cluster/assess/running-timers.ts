@@ -6,6 +6,7 @@ import { type Timer, type Timers, hasTimerOfKind, timer } from '../observed/time
 import { connectionTimers } from './connections.ts';
 import { awaitsRestore } from './data.ts';
 import { incidentTimers } from './degraded/incidents.ts';
+import { isPodUnready, lacksEndpoint } from './diagnosis/clients.ts';
 import { diagnose } from './diagnosis/diagnose.ts';
 import { repeatedFailureOf } from './failed-pods.ts';
 import { isNewMember } from './identity.ts';
@@ -30,6 +31,7 @@ export function runningTimers(o: Observed): readonly Timer[] {
   return [
     ...memberTimers(o),
     ...unserved,
+    ...o.members.flatMap((m) => timerIf(lacksEndpoint(o, m), timer('endpoint', m))),
     ...o.members.flatMap((m) =>
       timerIf(m.pod?.finished === true && repeatedFailureOf(m) !== undefined, timer('ended', m)),
     ),
@@ -75,7 +77,7 @@ function voterTimers(o: Observed, m: ObservedMember): readonly Timer[] {
     ...timerIf('announcing' in m.answer, timer('silent', m)),
     ...timerIf(change.restart !== 'none', timer('unstarted', m)),
     ...timerIf(health.state === 'unhealthy', timer('unwell', m)),
-    ...timerIf(isWell && clients.state === 'heldBack' && clients.by !== 'noPod', timer('unready', m)),
+    ...timerIf(isWell && isPodUnready(clients) && m.pod !== undefined, timer('unready', m)),
     ...timerIf(o.comparison !== undefined && m === leaderOf(o), timer('leads', m)),
     ...timerIf(isWell && isStartAwaited(o, m), timer('uncompared', m)),
   ];

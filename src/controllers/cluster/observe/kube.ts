@@ -11,6 +11,7 @@ import {
   disruptionBudgetKind,
   claimKind,
   configMapKind,
+  endpointSliceKind,
   podKind,
   serviceKind,
   type DisruptionBudgetObject,
@@ -60,6 +61,7 @@ export const reusableKinds: readonly Kind<KubeObject>[] = [
   claimKind,
   configMapKind,
   serviceKind,
+  endpointSliceKind,
   disruptionBudgetKind,
 ];
 

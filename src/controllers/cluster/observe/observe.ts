@@ -27,6 +27,7 @@ import { compareCompaction } from './compactions.ts';
 import { configMapFacts } from './config-maps.ts';
 import { mislabelledObjects } from './mislabelled.ts';
 import { compareData } from './comparison.ts';
+import { observeEndpoints } from './endpoints.ts';
 import type { EtcdReads } from './etcd-reads.ts';
 import { observeAuth, observeEtcd, withEmptyLogs, withMetrics } from './etcd.ts';
 import { observeRestoreProgress } from './restore/progress.ts';
@@ -169,7 +170,7 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, context: 
   const { kube, etcd, settings, agents, now } = sources;
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
   const asked = membersToQuery(cluster, labelled, now(), context.last);
-  const [around, first, saved, restore, ending, login, standby] = await Promise.all([
+  const [around, first, saved, restore, ending, login, standby, endpoints] = await Promise.all([
     context.reads ?? readRelated(sources, cluster, labelled, context),
     observeEtcd(etcd, asked, sources.waitedMs),
     observeVersionSnapshot(kube, labelled.cluster),
@@ -177,11 +178,12 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, context: 
     observeNamespace(kube, labelled.cluster, [...labelled.pods, ...labelled.claims], isActRefused(context)),
     observeOperatorSecret(sources, cluster, labelled, context),
     observeStandby(sources, cluster, labelled, context),
+    observeEndpoints(sources, cluster, labelled, context),
   ]);
   context.outdated.throwIfAborted();
   const reads: KubeReads = { found: {}, foundPods: {}, logs: {}, ...labelled, ...around };
   const slot = observeCreationSlot(sources.tryAcquireSlot, labelled);
-  const beside = { ...saved, ...ending, ...login, ...standby, ...slot };
+  const beside = { ...saved, ...ending, ...login, ...standby, ...endpoints, ...slot };
   const soFar = { ...buildObserved(cluster, reads, first, context, sources), ...beside, settings, now: now() };
   const [found, foundPods, foundServices, logs, panics, answers, auth, fence, source] = await Promise.all([
     findByName(kube, claimKind, cluster.namespace, claimsToFind(cluster, reads, first)),

@@ -17,6 +17,7 @@ import type { OperatorSecretFacts } from './auth/login.ts';
 import type { Certificates } from './certificates.ts';
 import type { StorageClassFacts } from './claim.ts';
 import type { Sample } from './degraded.ts';
+import type { EndpointFacts } from './endpoints.ts';
 import type { LookupFacts } from './lookups.ts';
 import type { MislabelledObject } from './metadata.ts';
 import type { ObservedMember, PreparedMember } from './member.ts';
@@ -71,6 +72,8 @@ export interface Observed extends ClockReading {
   /** Absent for a cluster that has nothing to do with EtcdUsers. */
   readonly grants?: GrantFacts;
   readonly services: readonly Service[];
+  /** Of the client Service. Absent while it selects no Ready Pod, and if the read has failed. */
+  readonly endpoints?: EndpointFacts;
   readonly budget?: DisruptionBudgetObject;
   /** Absent if the spec enables no NetworkPolicy, and the status names none. */
   readonly networkPolicy?: NetworkPolicyFacts;

@@ -18,6 +18,8 @@ const timerKinds = {
   unready: byID,
   /** The same, while the operator wants it to get clients. */
   unrouted: byID,
+  /** A Ready Pod is no ready endpoint of the client Service. */
+  endpoint: ({ name, pod }: ObservedMember) => [name, pod?.uid],
   /** A member serves no clients. Each Pod and image has its own time, and so has each outage of the quorum. */
   unserved: ({ name, pod }: ObservedMember, hasQuorum: boolean) => [name, pod?.uid, pod?.imageHash, hasQuorum],
   /** A Pod has ended before etcd ran in it, as has the one before it. */

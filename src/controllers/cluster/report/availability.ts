@@ -6,6 +6,7 @@ import type { Condition } from '../../../crd/schema/etcdcluster.ts';
 import { retryingMessage } from '../../../values/sentence.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { isAnnouncingVoter } from '../assess/announcement.ts';
+import { lacksEndpoint } from '../assess/diagnosis/clients.ts';
 import { isRecovering, isBeforeBootstrap } from '../assess/identity.ts';
 import { isAlarmRaised } from '../assess/integrity/alarms.ts';
 import { healthyVoters, isHealthy, presumedVoters, voterCount } from '../assess/members.ts';
@@ -42,7 +43,10 @@ const clientServiceCondition = (o: Observed): ConditionState =>
         'QuorumServes',
         `${String(healthyVoters(o).length)} of ${String(voterCount(o))} voters answer.`,
       )
-    : conditionOf('False', 'NoReadyMember', 'No member is Ready, so clients cannot connect.');
+    : conditionOf('False', 'NoReadyMember', `${describeEmptyService(o)}, so clients cannot connect.`);
+
+const describeEmptyService = (o: Observed): string =>
+  o.members.some((m) => lacksEndpoint(o, m)) ? 'No Ready member is in the EndpointSlices' : 'No member is Ready';
 
 /** The condition if the cluster has its quorum, but an alarm or a fence stops writes. */
 function alarmCondition(o: Observed, status: ConditionState['status']): ConditionState | undefined {

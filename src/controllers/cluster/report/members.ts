@@ -83,9 +83,14 @@ function holdbackOf(clients: Clients): string | undefined {
   if (clients.state === 'routed') return undefined;
   if ('name' in clients) return `${clients.by === 'sidecar' ? 'container' : 'readiness gate'} ${clients.name}`;
   const gate = `readiness gate ${inQuorumGate}`;
-  return { gate, containers: 'container etcd', deletion: 'deletion', noPod: 'deletion', unknown: 'kubelet' }[
-    clients.by
-  ];
+  return {
+    gate,
+    containers: 'container etcd',
+    deletion: 'deletion',
+    noPod: 'deletion',
+    endpoints: 'EndpointSlices',
+    unknown: 'kubelet',
+  }[clients.by];
 }
 
 /** Says what is wrong with a member, for its entry in `status.members`. */

@@ -51,6 +51,7 @@ const watchedFields: ReadonlySet<string> = new Set<keyof Observed>([
   'collectorCA',
   'compaction',
   'earlier',
+  'endpoints',
   'foreign',
   'freshNames',
   'freshToken',

@@ -151,11 +151,16 @@ export function clientsProblem(o: Observed, m: ObservedMember): string | undefin
       return describeSidecar(clients);
     case 'containers':
       return 'its container etcd is not ready';
+    case 'endpoints':
+      return 'its Pod is Ready, but Kubernetes has not added it to the EndpointSlices of the client Service';
     case 'unknown':
       break;
   }
-  return nodeProblem(o, m) ?? 'its kubelet does not report the Pod as Ready';
+  return kubeletProblem(o, m);
 }
+
+const kubeletProblem = (o: Observed, m: ObservedMember): string =>
+  nodeProblem(o, m) ?? 'its kubelet does not report the Pod as Ready';
 
 /**
  * Says for a plan's message which members are not in a state, such as `a is not healthy: …` with its problem. Of

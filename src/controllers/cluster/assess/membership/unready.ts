@@ -7,7 +7,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { hasTimerLasted, timer } from '../../observed/timers.ts';
 import { awaitsAuth } from '../auth/auth.ts';
 import { isKeptFromClients } from '../degraded/mitigation.ts';
-import type { Clients } from '../diagnosis/clients.ts';
+import { isHeldByEndpoints, type Clients } from '../diagnosis/clients.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { isComparisonOverdue, isGateHeldForComparison } from '../integrity/starts.ts';
 import { healthyVoters, isHealthy, isVoter, voters } from '../members.ts';
@@ -18,7 +18,7 @@ import { withdrawalExpiryMs } from './withdrawal.ts';
 
 const isRouted = (o: Observed, m: ObservedMember): boolean => diagnose(o, m).clients.state === 'routed';
 
-/** Whether the client Service has a Pod that is Ready, and not terminating. */
+/** Whether the client Service has a Pod that is Ready, not terminating, and not left out of its endpoints. */
 export const hasRoutedMember = (o: Observed): boolean => o.members.some((m) => isRouted(o, m));
 
 /** The healthy voters that get clients. */
@@ -53,8 +53,10 @@ export function unreadinessOf(o: Observed, m: ObservedMember): 'waiting' | 'last
 }
 
 /** Whether the cause has a name, or no other member gets clients. With a closed gate, the rule `roles` is at work. */
-const isEvident = (o: Observed, m: ObservedMember): boolean =>
-  m.pod?.inQuorum === true && ('name' in diagnose(o, m).clients || !hasRoutedMember(o));
+function isEvident(o: Observed, m: ObservedMember): boolean {
+  const { clients } = diagnose(o, m);
+  return m.pod?.inQuorum === true && ('name' in clients || isHeldByEndpoints(clients) || !hasRoutedMember(o));
+}
 
 /** Longer than probes and connections need after a start, also on a busy node. */
 const lastingMs = 30_000;

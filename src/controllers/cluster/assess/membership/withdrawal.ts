@@ -10,6 +10,7 @@ import {
 import { latestPastTime, parseTimeMs } from '../../../../values/time.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { isRoutable } from '../diagnosis/clients.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { isAlarmRaised } from '../integrity/alarms.ts';
 import { healthyVoters, voters } from '../members.ts';
@@ -82,5 +83,5 @@ export const isBeingWithdrawn = (o: Observed, m: ObservedMember): boolean =>
 export function isReturningToService(o: Observed, m: ObservedMember): boolean {
   const since = Math.max(m.pod?.withdrawnAt ?? 0, defragmentedAt(m, o.now));
   const limitMs = withdrawalExpiryMs(o) + propagationDelayMs(o) + 2 * readAllowanceMs(o);
-  return (diagnose(o, m).clients.state !== 'routed' || isRegistering(o, m)) && Math.abs(o.now - since) < limitMs;
+  return (!isRoutable(diagnose(o, m).clients) || isRegistering(o, m)) && Math.abs(o.now - since) < limitMs;
 }

@@ -8,6 +8,7 @@ import { hasTimerLasted, timer, type Timer } from '../../observed/timers.ts';
 import { awaitsAuth } from '../auth/auth.ts';
 import { openIncidentOf } from '../degraded/incidents.ts';
 import { isKeptFromClients } from '../degraded/mitigation.ts';
+import { isRoutable } from '../diagnosis/clients.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { hasProcess, loadingAllowanceMs, normalRestartMs } from '../diagnosis/server.ts';
 import { awaitsDNS } from '../dns.ts';
@@ -37,7 +38,7 @@ export function isUnserved(o: Observed, m: ObservedMember): boolean {
   const fails = isLearner(m)
     ? replacement.state === 'stuck' || ('by' in replacement && replacement.by === 'spec')
     : // A sidecar in a crash loop is ready for a moment at each start.
-      clients.state !== 'routed' || failingSidecarOf(o, m) !== undefined;
+      !isRoutable(clients) || failingSidecarOf(o, m) !== undefined;
   return fails && !isExcused(o, m);
 }
 
@@ -90,7 +91,7 @@ export function isStartOverdue(o: Observed, m: ObservedMember): boolean {
 /** Whether the member has served no clients for 30 s beyond its allowed start, and its Pod differs from the spec. */
 export function needsCorrection(o: Observed, m: ObservedMember): boolean {
   if (m.pod?.deleting !== false || !isOutdated(o, m) || isExcused(o, m)) return false;
-  return hasBeenUnhealthy(o, m) || (diagnose(o, m).clients.state !== 'routed' && hasFailedBeyondStart(o, m));
+  return hasBeenUnhealthy(o, m) || (!isRoutable(diagnose(o, m).clients) && hasFailedBeyondStart(o, m));
 }
 
 /** Whether the clients of the member get errors, or it has no process whose start could be disturbed. */

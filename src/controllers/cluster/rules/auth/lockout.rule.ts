@@ -8,6 +8,7 @@ import { operatorUser } from '../../../../etcd/auth.ts';
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { currentAuthNotes, wantsAuth } from '../../assess/auth/auth.ts';
 import { isOperatorNameTaken, locksOutOperator } from '../../assess/auth/login.ts';
+import { isRoutable } from '../../assess/diagnosis/clients.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
@@ -64,7 +65,7 @@ function restartForCertificateAccess(
 ): RuleVerdict | undefined {
   const m = firstToRestart(o, refusing);
   const isSpare = failuresTolerated(voters.length, voters.length) > 0;
-  const allWork = voters.every((each) => refusing.includes(each) && diagnose(o, each).clients.state === 'routed');
+  const allWork = voters.every((each) => refusing.includes(each) && isRoutable(diagnose(o, each).clients));
   if (m === undefined || !isSpare || !allWork || o.cluster.spec.rollout.paused || isOnCordonedNode(o, m))
     return undefined;
   return actIfAny(

@@ -2,8 +2,9 @@
 // Danger avoided: a proxy sends a connection to a member that has stopped, and the refused client backs off for
 // seconds.
 import { podStartTimeoutMs, readinessUpdateTimeoutMs } from '../../../../values/platform-times.ts';
+import { isPodUnready, lacksEndpoint } from '../../assess/diagnosis/clients.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
-import { formatMemberNames, healthyVoters, isVoter, voterCount, voters } from '../../assess/members.ts';
+import { formatMemberNames, healthyVoters, isHealthy, isVoter, voterCount, voters } from '../../assess/members.ts';
 import { isOutdated } from '../../assess/outdated.ts';
 import { isPaused, wantedSize, windowClosedNow } from '../../assess/wanted.ts';
 import {
@@ -22,6 +23,7 @@ import { closeGate } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { kubectl } from '../shared/commands.ts';
 import { actIfAny, wait, type RuleVerdict, stalled } from '../shared/rule.ts';
+import { endpointsAdvice } from './endpoints.ts';
 import { leavingMembers } from './leaving.ts';
 import { nextToUpdate } from './restart.ts';
 
@@ -61,7 +63,8 @@ export function withdrawBeforeStop(
 ): RuleVerdict | undefined {
   const remaining = healthyVoters(o).filter((m) => !members.includes(m));
   const isRouted = (m: ObservedMember) => diagnose(o, m).clients.state === 'routed';
-  const returning = members.some(isRouted) ? waitForRegistration(o, remaining) : undefined;
+  const returning =
+    waitForEndpoints(o, members, remaining) ?? (members.some(isRouted) ? waitForRegistration(o, remaining) : undefined);
   if (returning !== undefined) return returning;
   if (!remaining.some(isRouted)) return waitForSuccessor(o, remaining);
   const message = `The operator takes ${formatMemberNames(members)} out of the client Service before the ${stop}.`;
@@ -70,6 +73,22 @@ export function withdrawBeforeStop(
     .flatMap((m) => closeGate(o, m, stoppingReason, 'The operator is about to stop the member.'));
   if (steps.length > 0) return actIfAny('WithdrawingMember', message, [...dryRuns, ...steps]);
   return members.some((m) => mayStillGetClients(o, m)) ? wait('WithdrawingMember', message) : undefined;
+}
+
+/**
+ * Waits until the members that stay are in the EndpointSlices: while Kubernetes cannot update them, each stop takes an
+ * address from clients for good. A member that has failed is of no use to them, so its repair does not wait.
+ */
+function waitForEndpoints(
+  o: Observed,
+  stopping: readonly ObservedMember[],
+  remaining: readonly ObservedMember[],
+): RuleVerdict | undefined {
+  const serves = (m: ObservedMember) => isHealthy(m) && (m.pod?.inQuorum === true || isWithdrawnToStop(o, m));
+  const missing = remaining.filter((m) => lacksEndpoint(o, m));
+  if (missing.length === 0 || !stopping.some(serves)) return undefined;
+  const message = `No member stops before the EndpointSlices of the client Service have ${formatMemberNames(missing)}.`;
+  return wait('WithdrawingMember', message, { action: `If this lasts: ${endpointsAdvice(o)}` });
 }
 
 /**
@@ -90,13 +109,8 @@ function waitForRegistration(o: Observed, remaining: readonly ObservedMember[]):
 
 /** With an open gate, the limit is long: the timer has also counted the comparison before the gate opened. */
 function isAboutToBeReady(o: Observed, m: ObservedMember): boolean {
-  const { clients } = diagnose(o, m);
-  if (clients.state !== 'heldBack' || clients.by === 'noPod') return false;
-  return !hasTimerLasted(
-    o,
-    timer('unready', m),
-    m.pod?.inQuorum === true ? podStartTimeoutMs : readinessUpdateTimeoutMs,
-  );
+  if (m.pod === undefined || !isPodUnready(diagnose(o, m).clients)) return false;
+  return !hasTimerLasted(o, timer('unready', m), m.pod.inQuorum ? podStartTimeoutMs : readinessUpdateTimeoutMs);
 }
 
 function waitForForeignGate(o: Observed, m: ObservedMember): RuleVerdict {

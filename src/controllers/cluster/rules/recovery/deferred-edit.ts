@@ -4,6 +4,7 @@
 import { availableConditionOf } from '../../../../crd/helpers/recovery.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
 import { parseTimeMs, timeSince } from '../../../../values/time.ts';
+import { isRoutable } from '../../assess/diagnosis/clients.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { isLatched } from '../../assess/identity.ts';
 import { isAlarmRaised } from '../../assess/integrity/alarms.ts';
@@ -30,7 +31,7 @@ export function canClientsWrite(o: Observed): boolean {
 
 /** The status is one observation behind, or more after a restart of the operator. */
 const isServingNow = (o: Observed): boolean =>
-  healthyVoters(o).some((m) => diagnose(o, m).clients.state === 'routed') &&
+  healthyVoters(o).some((m) => isRoutable(diagnose(o, m).clients)) &&
   !isAlarmRaised(o, 'NOSPACE') &&
   !isAlarmRaised(o, 'CORRUPT');
 

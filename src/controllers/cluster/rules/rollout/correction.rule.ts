@@ -8,6 +8,7 @@ import { quorumSize } from '../../../../etcd/quorum.ts';
 import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
 import { dataLossReason, mayHavePod } from '../../assess/data.ts';
+import { isRoutable } from '../../assess/diagnosis/clients.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { hasProcess } from '../../assess/diagnosis/server.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
@@ -131,7 +132,7 @@ function areOthersQuorum(o: Observed, m: ObservedMember): boolean {
  */
 function canSpareUnconfirmed(o: Observed, m: ObservedMember): boolean {
   if (awaitsLeader(m) || diagnose(o, m).server.passesProbes !== true) return true;
-  return o.members.every((each) => diagnose(o, each).clients.state !== 'routed');
+  return o.members.every((each) => !isRoutable(diagnose(o, each).clients));
 }
 
 function restart(o: Observed, m: ObservedMember): RuleVerdict | undefined {

@@ -3,6 +3,7 @@
 import { startsEmpty } from '../../../../crd/helpers/from-backup.ts';
 import { dataLossReason } from '../../assess/data.ts';
 import { crashesOnSpec } from '../../assess/diagnosis/change.ts';
+import { isRoutable } from '../../assess/diagnosis/clients.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { detailedMemberProblem } from '../../assess/diagnosis/messages.ts';
 import { hasFailedAfterBackOff } from '../../assess/failed-pods.ts';
@@ -89,7 +90,7 @@ function isJoining(o: Observed, m: ObservedMember): boolean {
 
 /** A member cannot serve without the others, so its time counts only when none of them is still on its way. */
 function failedWithoutQuorum(o: Observed): readonly ObservedMember[] {
-  const rest = votersOrFirstMembers(o).filter((m) => diagnose(o, m).clients.state !== 'routed');
+  const rest = votersOrFirstMembers(o).filter((m) => !isRoutable(diagnose(o, m).clients));
   return rest.every((m) => isStartOverdue(o, m)) ? rest.filter((m) => !isOutdated(o, m)) : [];
 }
 

@@ -2,6 +2,7 @@
 // force-deletes a Pod: only a person knows that the machine is off, and two processes could run as one member. Pure.
 import { formatList, formatShortList } from '../../../../values/sentence.ts';
 import { dataLossReason } from '../../assess/data.ts';
+import { isPodUnready } from '../../assess/diagnosis/clients.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { isOnDeadNode } from '../../assess/members.ts';
@@ -63,5 +64,5 @@ function mayBeOnDeadNode(o: Observed, m: ObservedMember): boolean {
   if (m.pod?.node === undefined || m.answer.reachable) return false;
   if (o.nodes[m.pod.node] !== undefined) return true;
   const { server, health, clients } = diagnose(o, m);
-  return health.state !== 'refusing' && server.passesProbes === true && m.pod.inQuorum && clients.state === 'heldBack';
+  return health.state !== 'refusing' && server.passesProbes === true && m.pod.inQuorum && isPodUnready(clients);
 }

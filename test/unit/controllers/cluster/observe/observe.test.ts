@@ -75,8 +75,8 @@ describe('a settled look', () => {
     expect(specSeen()).toMatchObject({ size: 5 });
   });
 
-  test('without a memory makes five lists, and reads the named objects and each node', async () => {
-    expect(await costOf(await settledOperator({}))).toEqual({ list: 5, get: 3 });
+  test('without a memory makes six lists, and reads the named objects and each node', async () => {
+    expect(await costOf(await settledOperator({}))).toEqual({ list: 6, get: 3 });
   });
 
   test('drops managedFields: they are half of the bytes', async () => {

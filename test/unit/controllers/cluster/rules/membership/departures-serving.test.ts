@@ -19,6 +19,7 @@ import {
   running,
   voter,
   withSpec,
+  type Modifier,
 } from '../../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../../support/rule-table.ts';
 import { voterAt } from '../../../../../support/builders/versions.ts';
@@ -33,7 +34,32 @@ const meshed = (...all: readonly string[]) =>
 const removalOf = (name: string): readonly string[] =>
   ['RemoveVoter', 'DeleteTicket', 'DeletePod', 'DeleteService'].map((kind) => `${kind} ${name}`);
 
+const withoutEndpointOfD: Modifier = (o) => ({
+  ...o,
+  endpoints: { present: [], missing: [member('d', voter()).pod?.uid ?? ''] },
+});
+
 testRuleTable(departuresRule, {
+  'a voter that serves stays while its replacement is not in the EndpointSlices': {
+    given: observed(members(...meshed('a', 'b', 'd'), voterOnDeletedClaim('c')), withoutEndpointOfD),
+    expected: { kind: 'wait', reason: 'WithdrawingMember', holds: [] },
+    names: ['shop-ddddd'],
+    commands: [
+      'kubectl -n prod describe service shop-client',
+      'kubectl -n prod annotate service shop-client --overwrite retry="$(date +%s)"',
+    ],
+  },
+  'a voter that gets no clients does not wait for the EndpointSlices': {
+    given: observed(
+      members(...meshed('a', 'b', 'd'), voterOnDeletedClaim('c', pod({ inQuorum: false, ready: false }))),
+      withoutEndpointOfD,
+    ),
+    expected: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
+    },
+  },
   'a voter whose PVC is being deleted stays until its replacement is a voter': {
     given: observed(members(a, b, voterOnDeletedClaim('c'), member('d', awaitingTicket()))),
     expected: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
