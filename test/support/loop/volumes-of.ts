@@ -2,6 +2,7 @@
 // with.
 import { claimKind, podKind, type Claim, type Pod } from '../../../src/kube/objects.ts';
 import { wholeQuantity } from '../../../src/values/quantity.ts';
+import { isImagePod } from '../fakes/images.ts';
 import { listAll } from './lifecycle.ts';
 import type { TestEnv } from './loop.ts';
 
@@ -31,7 +32,8 @@ export async function volumesOf(env: TestEnv): Promise<readonly (VolumeSizes & {
 
 /** The backend quota in bytes that each member's Pod starts etcd with, by member name. */
 export async function quotasOf(env: TestEnv): Promise<ReadonlyMap<string, number>> {
-  return new Map((await listAll(env, podKind)).map((pod) => [pod.metadata?.name ?? '', quotaOf(pod)]));
+  const members = (await listAll(env, podKind)).filter((pod) => !isImagePod(pod));
+  return new Map(members.map((pod) => [pod.metadata?.name ?? '', quotaOf(pod)]));
 }
 
 /** The value of `--quota-backend-bytes` in a Pod's arguments. */
