@@ -72,6 +72,14 @@ const dryRun = (changes: SpecChanges = {}) =>
   executeSteps(actors, observed(), [
     { kind: 'DryRunPod', member: '', pod: desiredPod(examplePod({ ...spec, ...changes })) },
   ]);
+
+/** Admission reads quotas and policies from a cache, so it follows a change a moment later. */
+async function untilDryRunAnswers(status: number, pod: object): Promise<void> {
+  const api = await rawApi(apiserver.kubeconfig);
+  await retryUntilStatus(() => api.create(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod), status);
+  api.close();
+}
+
 const wrongToleration: SpecChanges = { pod: { tolerations: [{ operator: 'Exists', value: 'etcd' }] } };
 
 test('the dry run of a Pod stores nothing', async () => {
@@ -93,6 +101,7 @@ test('a ResourceQuota for as many Pods as there are members refuses the Pods, an
   await dryRun();
   await expect(dryRun(wrongToleration)).rejects.toMatchObject({ code: 'Invalid' });
   await kube.delete(quotas, at, metadata?.uid ?? '');
+  await untilDryRunAnswers(201, desiredPod(examplePod(spec)));
 });
 
 test('under a LimitRange with a minimum, the Pods request what a member requests, and no more', async () => {
@@ -127,10 +136,7 @@ async function refusePods(name: string, expression: string, such: object): Promi
     metadata: { name },
     spec: { policyName: name, validationActions: ['Deny'] },
   });
-  const api = await rawApi(apiserver.kubeconfig);
-  const pod = { metadata: { name }, spec: { ...desiredPod(examplePod(spec)).spec, ...such } };
-  await retryUntilStatus(() => api.create(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod), 422);
-  api.close();
+  await untilDryRunAnswers(422, { metadata: { name }, spec: { ...desiredPod(examplePod(spec)).spec, ...such } });
 }
 
 /** Of new image Pods: whether each one tolerates a cordon and each other taint. */
