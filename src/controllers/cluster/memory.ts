@@ -1,10 +1,9 @@
 // What the operator remembers between reconciles: it saves requests and shows changes. Losing it only delays decisions:
 // timers begin again.
-import { etcdClusters } from '../../crd/kinds.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { KubeError } from '../../errors.ts';
 import type { MemberTarget } from '../../etcd/endpoint.ts';
-import { claimKind, type Kind, type KubeObject } from '../../kube/objects.ts';
+import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { isInFuture } from '../../values/time.ts';
 import { createNamespaceBudgets } from '../runtime/budgets.ts';
 import { OpenOperations } from '../shared/open-operations.ts';
@@ -229,10 +228,14 @@ export class ClusterMemory {
     entry.earlier = { ...entry.earlier, since: Object.fromEntries(lasting) };
   }
 
-  /** Caches the written cluster, and remembers its resourceVersion to recognize the watch event of this write. */
+  /**
+   * Caches the written status, and remembers its resourceVersion to recognize the watch event of this write. The spec
+   * stays as it was read: `written` has the effective spec, which the next observation would take for an edit.
+   */
   recordStatusWrite(key: string, reads: KubeReads, written: EtcdCluster): void {
     const entry = this.#entry(key);
-    if (entry.unchanged.length > 0) entry.reads = this.#budget.reserveReads(key, { ...reads, cluster: written });
+    const cluster = { ...written, spec: reads.cluster.spec };
+    if (entry.unchanged.length > 0) entry.reads = this.#budget.reserveReads(key, { ...reads, cluster });
     if (entry.earlier !== undefined) entry.earlier = withSizesWritten(entry.earlier);
     entry.writtenVersion = written.metadata?.resourceVersion;
   }
@@ -256,10 +259,8 @@ export class ClusterMemory {
 
 /** Marks a kind as changed. Any other change, for example of a Node, invalidates all reads. */
 function invalidateReads(entry: ClusterEntry, kind?: Kind<KubeObject>): void {
-  // The cached EtcdCluster has the storage size that its PVCs have grown to.
-  const changed = kind === claimKind ? [kind, etcdClusters] : [kind];
   const isReusable = kind !== undefined && reusableKinds.includes(kind);
-  entry.unchanged = isReusable ? entry.unchanged.filter((each) => !changed.includes(each)) : [];
+  entry.unchanged = isReusable ? entry.unchanged.filter((each) => each !== kind) : [];
   if (entry.unchanged.length === 0) entry.reads = undefined;
 }
 

@@ -171,7 +171,7 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, context: 
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
   const asked = membersToQuery(cluster, labelled, now(), context.last);
   const [around, first, saved, restore, ending, login, standby, endpoints] = await Promise.all([
-    context.reads ?? readRelated(sources, cluster, labelled, context),
+    context.reads === undefined ? readRelated(sources, cluster, labelled, context) : { ...context.reads, ...labelled },
     observeEtcd(etcd, asked, sources.waitedMs),
     observeVersionSnapshot(kube, labelled.cluster),
     observeRestore(kube, agents, labelled.cluster, now()),

@@ -110,11 +110,16 @@ describe('an edit that no member has run', () => {
     for (let pass = 0; pass < 6; pass += 1) {
       await operator.pass();
     }
-    // The status changes, and the operator goes on waiting.
-    env.others.remove(podKind, { ...at, name: old[0] ?? '' });
-    await env.hasChanged();
-    operator.memory.noteChange('prod/shop', undefined, podKind);
     env.kube.used.clear();
+    // The status changes twice, and the operator goes on waiting. Each pass reuses what the one before has written.
+    for (const name of old.slice(0, 2)) {
+      env.others.remove(podKind, { ...at, name });
+      await env.hasChanged();
+      operator.memory.noteChange('prod/shop', undefined, podKind);
+      await operator.pass();
+    }
+    // Nothing has changed, so all reads are reused.
+    await env.hasChanged();
     await operator.pass();
     expect(env.kube.used).not.toContain('get EtcdCluster');
     await untilRestored(env);
