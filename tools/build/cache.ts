@@ -1,5 +1,6 @@
 // Keeps the cache folder small: of everything that is made anew when its content changes, the two used last stay.
 // Two, because what still runs may be of the one before: a cluster restarts its programs from the cache.
+import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readdir, rename, rm, stat, utimes } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -26,6 +27,9 @@ export async function touchAndPrune(used: string): Promise<void> {
 function nameOf(entry: string): string {
   return entry.replace(/-[0-9a-f]{12}(\.tar)?$/, '');
 }
+
+/** Where one build makes a cache entry. Scenarios that run side by side in one process can make the same entry. */
+export const temporaryPath = (entry: string): string => `${entry}.${randomUUID()}.tmp`;
 
 /**
  * Moves a finished folder into the cache atomically. If a concurrent process has made the same entry first, that one

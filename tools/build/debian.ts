@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { moveIntoCache } from './cache.ts';
+import { moveIntoCache, temporaryPath } from './cache.ts';
 import { cacheFolder } from './catalog.mjs';
 
 /** `execFile` as a promise: runs a program and resolves to its output. */
@@ -47,7 +47,7 @@ async function aptGet(args: readonly string[], cwd?: string): Promise<string> {
 
 /** Downloads Debian packages and extracts them into the folder, which appears atomically. Installs nothing. */
 async function unpack(names: readonly string[], folder: string): Promise<void> {
-  const unfinished = `${folder}.${process.pid}.tmp`;
+  const unfinished = temporaryPath(folder);
   try {
     await mkdir(unfinished, { recursive: true });
     await aptGet(['download', ...names], unfinished);

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { touchAndPrune } from './cache.ts';
+import { temporaryPath, touchAndPrune } from './cache.ts';
 import { sizeOf, tar, withFolders, type TarEntry } from './tar.ts';
 
 /** What lies at a path of the image: a copy of a file, a text, a symbolic link or an empty folder. */
@@ -188,7 +188,7 @@ async function layerEntry({ path, from, mode = 0o644 }: ImageFile): Promise<TarE
 }
 
 async function writeAtomically(path: string, pieces: readonly Buffer[]): Promise<void> {
-  const unfinished = `${path}.${process.pid}.tmp`;
+  const unfinished = temporaryPath(path);
   await mkdir(dirname(path), { recursive: true });
   try {
     await writeFile(unfinished, pieces);

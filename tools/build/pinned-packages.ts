@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { moveIntoCache, touchAndPrune } from './cache.ts';
+import { moveIntoCache, temporaryPath, touchAndPrune } from './cache.ts';
 import { cacheFolder, checkout } from './catalog.mjs';
 
 /**
@@ -28,7 +28,7 @@ export async function pinnedPackages(
 
 /** Runs `npm ci` on a copy of a folder with a lockfile, and moves the result into the cache atomically. */
 async function install(pinned: string, folder: string, options: readonly string[]): Promise<void> {
-  const unfinished = `${folder}.${process.pid}.tmp`;
+  const unfinished = temporaryPath(folder);
   try {
     await mkdir(unfinished, { recursive: true });
     await cp(pinned, unfinished, { recursive: true });
