@@ -18,9 +18,11 @@ import {
   isVoter,
   listedMembers,
   formatMemberNames,
+  voters,
 } from '../../assess/members.ts';
 import { isGateHeldForComparison } from '../../assess/integrity/starts.ts';
 import { staysWithdrawn } from '../../assess/membership/withdrawal.ts';
+import { isOutdated } from '../../assess/outdated.ts';
 import { describeFailingSidecar } from '../../assess/sidecars.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -80,11 +82,28 @@ function readinessGateOf(o: Observed, m: ObservedMember): ReadinessGate {
     return closedGate('NotRunning', 'The container does not run.');
   const closed = gateOfUnverifiedMember(o, m) ?? gateOfDegradedMember(o, m);
   if (closed !== undefined) return closed;
-  if (isHealthy(m))
-    return m.pod.inQuorum || describeMissingConnections(o, m) === undefined ? openGate : notConnectedGate;
+  if (isHealthy(m)) return lacksConnections(o, m) ? notConnectedGate : openGate;
   return (
     gateOfPartitionedMember(o, m) ??
     (m.pod.inQuorum ? openGate : closedGate('Unknown', 'The member was never seen in a quorum.'))
+  );
+}
+
+const lacksConnections = (o: Observed, m: ObservedMember): boolean =>
+  m.pod?.inQuorum === true ? isDisconnectedCanary(o, m) : describeMissingConnections(o, m) !== undefined;
+
+/**
+ * Whether the only updated voter reports no connection to an old one that keeps running. A member that cannot dial
+ * reports the peers that dial it as connected until its own first dial fails, so its gate can have opened.
+ */
+function isDisconnectedCanary(o: Observed, m: ObservedMember): boolean {
+  const others = voters(o).filter((other) => other !== m);
+  if (reachableAnswerOf(m)?.activePeers === undefined || isOutdated(o, m)) return false;
+  const keepsRunning = (other: ObservedMember) =>
+    isHealthy(other) && other.pod?.deleting === false && other.pod.changing !== true;
+  return (
+    others.every((other) => isOutdated(o, other)) &&
+    others.some((other) => keepsRunning(other) && !isConnected(o, m, other))
   );
 }
 
@@ -130,11 +149,11 @@ export function describeMissingConnections(o: Observed, m: ObservedMember): stri
 function gateOfPartitionedMember(o: Observed, m: ObservedMember): ReadinessGate | undefined {
   const { activePeers, memberID } = reachableAnswerOf(m) ?? {};
   if (activePeers === undefined) return undefined;
-  const voters = listedMembers(o).filter((v) => !v.isLearner);
-  const connected = voters.filter((v) => v.id === memberID || activePeers.includes(v.id));
-  if (connected.length >= quorumSize(voters.length)) return undefined;
+  const listed = listedMembers(o).filter((v) => !v.isLearner);
+  const connected = listed.filter((v) => v.id === memberID || activePeers.includes(v.id));
+  if (connected.length >= quorumSize(listed.length)) return undefined;
   return closedGate(
     'Disconnected',
-    `The member is connected to ${String(connected.length)} of ${String(voters.length)} voters.`,
+    `The member is connected to ${String(connected.length)} of ${String(listed.length)} voters.`,
   );
 }

@@ -16,6 +16,7 @@ import {
   type MemberModifier,
 } from '../../../../../support/builders/observed.ts';
 import { connectedTo, probing, timerRunningFor } from '../../../../../support/builders/leaving-members.ts';
+import { outdatedVoter, upToDate } from '../../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../../support/rule-table.ts';
 
 /** Ready, and connected to these members. */
@@ -53,6 +54,18 @@ testRuleTable(rolesRule, {
     given: observed(members(serving('a', 'b', 'c'), back('b', connectedTo('a')), serving('c', 'a', 'b'))),
     expected: notConnected,
     printed: true,
+  },
+  'the canary is no longer ready when it reports that it cannot dial an old member': {
+    given: observed(members(outdatedVoter('a'), upToDate('b', connectedTo()), outdatedVoter('c'))),
+    expected: gateOnly,
+  },
+  'the canary stays ready when the next member stops': {
+    given: observed(
+      members(outdatedVoter('a'), upToDate('b', connectedTo('a')), outdatedVoter('c', pod({ changing: true }))),
+    ),
+  },
+  'updated members stay ready when they lose the connection to an old one, so that it cannot take them all out': {
+    given: observed(members(upToDate('a', connectedTo('b')), upToDate('b', connectedTo('a')), outdatedVoter('c'))),
   },
   'a voter that is withdrawn for its removal waits for no connections': {
     given: observed(
