@@ -46,7 +46,7 @@ const allReads = [
 test.each<[string, Kind<KubeObject>, number, string[]]>([
   ['a Pod', podKind, 0, ['list Pod']],
   ['the cluster', etcdClusters, 0, ['get EtcdCluster']],
-  ['a PVC', claimKind, 0, ['get EtcdCluster', 'list PersistentVolumeClaim']],
+  ['a PVC', claimKind, 0, ['list PersistentVolumeClaim']],
   ['a Node', nodeKind, 0, allReads],
   ['a Pod, 10 s later', podKind, 10_000, allReads],
 ])('what is read after a change of %s', async (_, kind, ms, expected) => {
