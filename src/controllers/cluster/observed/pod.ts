@@ -78,6 +78,8 @@ export interface PodFacts {
   readonly activeDeadlineSeconds?: number;
   /** The first finalizer of a terminating Pod. The operator sets none. */
   readonly finalizer?: string;
+  /** Its `deletionTimestamp`; milliseconds since the epoch. Only with `finalizer`. */
+  readonly deletedAt?: number;
   /** The Pod has a new image, and the kubelet has not ended the old container yet. */
   readonly changing?: true;
   /** A webhook replaced the image when the Pod was created. */
@@ -263,7 +265,11 @@ function isBeforeContainerStart(since: string | undefined, pod: Pod): boolean {
 export const podAddressAndNode = (pod: Pod) => ({ ip: pod.status?.podIP, node: pod.spec?.nodeName });
 
 /** What others have set that ends the Pod, or keeps it from ending. */
-const endFacts = ({ metadata = {}, spec }: Pod) => ({
-  activeDeadlineSeconds: spec?.activeDeadlineSeconds,
-  finalizer: metadata.deletionTimestamp === undefined ? undefined : metadata.finalizers?.[0],
-});
+function endFacts({ metadata = {}, spec }: Pod) {
+  const { deletionTimestamp, finalizers: [finalizer] = [] } = metadata;
+  const isKept = deletionTimestamp !== undefined && finalizer !== undefined;
+  return {
+    activeDeadlineSeconds: spec?.activeDeadlineSeconds,
+    ...(isKept && { finalizer, deletedAt: parseTimeMs(deletionTimestamp) }),
+  };
+}

@@ -19,6 +19,16 @@ export const clusterResourceRef = (o: Observed): string => `${etcdClusters.plura
 export const patchSpecCommand = (o: Observed, spec: object): string =>
   kubectl(o, `patch ${clusterResourceRef(o)} --type=merge -p ${shellQuote(JSON.stringify({ spec }))}`);
 
+/** Removes one finalizer of an object. The test keeps the patch from removing another one. */
+export function removeFinalizerCommand(o: Observed, object: string, finalizer: string, index: number): string {
+  const path = `/metadata/finalizers/${String(index)}`;
+  const patch = JSON.stringify([
+    { op: 'test', path, value: finalizer },
+    { op: 'remove', path },
+  ]);
+  return kubectl(o, `patch ${object} --type=json -p ${shellQuote(patch)}`);
+}
+
 /** Joins formatted commands to one, which stops at the first failure. */
 export const inSequence = (...commands: readonly (string | undefined)[]): string =>
   `\`${commands.flatMap((command) => command?.slice(1, -1) ?? []).join(' && ')}\``;

@@ -2,20 +2,33 @@
 import { formatShortList } from '../../../../values/sentence.ts';
 import { outOfServiceCommand, unresponsiveNodesOf, type PodHolder } from './dead-nodes.ts';
 import { clusterName } from '../../assess/identity.ts';
+import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { kubectl } from './commands.ts';
+import { kubectl, removeFinalizerCommand } from './commands.ts';
 import { wait, type Held, type UnmetNeeds } from './rule.ts';
 
-// Deleted Pods that stay, because their node does not answer. The operator never force-deletes them: two processes
-// could then run as one member.
+// Deleted Pods that stay, because their node does not answer, or because of a finalizer. The operator never
+// force-deletes them: two processes could then run as one member.
 
-/**
- * The status texts on terminating Pods on unresponsive nodes: why they stay, and how the user frees them.
- * Empty where the nodes work, or are deleted: Kubernetes removes the Pods.
- */
-export function explainStuckPods(o: Observed, members: readonly PodHolder[]): { next?: string; action?: string } {
+type TerminatingPod = PodHolder | ObservedMember;
+
+/** Whether only the finalizer of another controller keeps the Pod of a member: its containers have ended. */
+export const isKeptByFinalizer = (m: TerminatingPod): m is ObservedMember =>
+  'latch' in m && m.pod?.finished === true && m.pod.finalizer !== undefined;
+
+function explainFinalizer(o: Observed, { name, pod }: ObservedMember) {
+  const finalizer = pod?.finalizer ?? '';
+  return {
+    next: `Pod ${name} has ended, and stays until its finalizer ${finalizer} is removed.`,
+    action: `Check the controller of this finalizer. If it is gone, run ${removeFinalizerCommand(o, `pod ${name}`, finalizer, 0)}.`,
+  };
+}
+
+/** The status texts on terminating Pods that Kubernetes does not remove: why they stay, and how the user frees them. */
+export function explainStuckPods(o: Observed, members: readonly TerminatingPod[]): { next?: string; action?: string } {
   const nodes = unresponsiveNodesOf(o, members);
-  if (nodes.length === 0) return {};
+  const kept = members.find(isKeptByFinalizer);
+  if (nodes.length === 0) return kept === undefined ? {} : explainFinalizer(o, kept);
   const names = formatShortList(nodes);
   const isKnown = nodes.some((node) => o.nodes[node] !== undefined);
   return {

@@ -23,7 +23,7 @@ import {
 import { finalizersOf, isClusterBeingDeleted, isPaused } from '../../assess/wanted.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { clusterResourceRef, inSequence, kubectl } from '../shared/commands.ts';
+import { clusterResourceRef, inSequence, kubectl, removeFinalizerCommand } from '../shared/commands.ts';
 import { stalled, wait, type Held } from '../shared/rule.ts';
 import { isSourceStopped, moveServices, replacedByAnnotation, recordedSourcePods, stopSource } from './clients.ts';
 import { stopPodsAdvice } from './source-objects.ts';
@@ -64,18 +64,12 @@ export function waitForSwitchRollback(o: Observed, { startTime }: SwitchStatus):
   return (o.now - parseTimeMs(startTime) < switchStallAfterMs ? wait : stalled)('TakingBack', message, details);
 }
 
-/** Deletes the standby without waiting for its switch. The test keeps the patch from removing another finalizer. */
+/** Deletes the standby without waiting for its switch. */
 function abandonSwitchCommand(o: Observed): string {
-  const path = `/metadata/finalizers/${String(finalizersOf(o).indexOf(switchFinalizer))}`;
-  const patch = JSON.stringify([
-    { op: 'test', path, value: switchFinalizer },
-    { op: 'remove', path },
-  ]);
+  const index = finalizersOf(o).indexOf(switchFinalizer);
   return inSequence(
     isClusterBeingDeleted(o) ? undefined : kubectl(o, `delete ${clusterResourceRef(o)} --wait=false`),
-    finalizersOf(o).includes(switchFinalizer)
-      ? kubectl(o, `patch ${clusterResourceRef(o)} --type=json -p ${shellQuote(patch)}`)
-      : undefined,
+    index < 0 ? undefined : removeFinalizerCommand(o, clusterResourceRef(o), switchFinalizer, index),
   );
 }
 

@@ -12,6 +12,7 @@ import {
   members,
   nameOf,
   noPod,
+  now,
   observed,
   pod,
   ticket,
@@ -22,6 +23,11 @@ import {
 import { testRuleTable } from '../../../../../support/rule-table.ts';
 
 const terminating = (short: string) => member(short, voter(), pod({ deleting: true }));
+
+const keptByFinalizer = (short: string, ms: number, finished = true) =>
+  member(short, voter(), pod({ deleting: true, finished, finalizer: 'example.com/logs', deletedAt: now - ms }));
+const firstFinalizer = '"path":"/metadata/finalizers/0"';
+const removesFinalizer = `kubectl -n prod patch pod shop-aaaaa --type=json -p '[{"op":"test",${firstFinalizer},"value":"example.com/logs"},{"op":"remove",${firstFinalizer}}]'`;
 
 testRuleTable(podsRule, {
   'all members have their Pods': {
@@ -74,6 +80,21 @@ testRuleTable(podsRule, {
     expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
     commands: ['kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
     printed: true,
+  },
+  'an ended Pod that a finalizer keeps gets the command that removes it': {
+    given: observed(members(keptByFinalizer('a', 299_000), member('b', voter())), nodeIs('a')),
+    expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: [removesFinalizer],
+  },
+  'after five minutes, that is a stall': {
+    given: observed(members(keptByFinalizer('a', 300_000), member('b', voter())), nodeIs('a')),
+    expected: { kind: 'stalled', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: [removesFinalizer],
+  },
+  'a finalizer is not blamed while the containers can still run': {
+    given: observed(members(keptByFinalizer('a', 300_000, false), member('b', voter())), nodeIs('a')),
+    expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: [],
   },
   'Kubernetes removes the Pods of a deleted node': {
     given: observed(members(terminating('a'), member('b', voter())), nodeIs('a', { gone: true, ready: false })),
