@@ -47,6 +47,7 @@ import { alignToTick } from './scheduling/idle.ts';
 import { stepTargetOf } from './steps/step.ts';
 import { CreationLimiter } from './scheduling/creation-limiter.ts';
 import { observeWithoutReconciling } from './observe-read-only.ts';
+import { watchedLabels } from './observe/watched.ts';
 import { RestartLimiter } from './scheduling/restart-limiter.ts';
 import { isSliceOfOtherService, onNodeChange, onPodTermination } from './watch-filters.ts';
 
@@ -283,18 +284,17 @@ const withoutCreationEvents = (events: EventRecorder, limiter: CreationLimiter):
 
 /** The kinds, namespaces and labels that the controller of EtcdClusters watches. */
 function watchedResources(namespaces: readonly string[]): readonly WatchTarget[] {
-  const ours = { [labels.managedBy]: 'etcd-operator' };
   const ofScopes = watchScopesOf(namespaces).flatMap((scope): WatchTarget[] => [
     { kind: etcdClusters, scope },
     { kind: etcdOperations, scope },
     { kind: etcdSnapshotSchedules, scope, optional: true },
     { kind: etcdUsers, scope, optional: true },
-    { kind: networkPolicyKind, scope: { ...scope, labels: ours }, optional: true },
+    { kind: networkPolicyKind, scope: { ...scope, labels: watchedLabels }, optional: true },
     // They inherit the labels of their Service.
-    { kind: endpointSliceKind, scope: { ...scope, labels: ours }, optional: true },
+    { kind: endpointSliceKind, scope: { ...scope, labels: watchedLabels }, optional: true },
     ...[podKind, claimKind, configMapKind, serviceKind, disruptionBudgetKind].map((kind): WatchTarget => ({
       kind,
-      scope: { ...scope, labels: ours },
+      scope: { ...scope, labels: watchedLabels },
     })),
   ]);
   return [...ofScopes, { kind: nodeKind, scope: {}, optional: true }];

@@ -15,6 +15,7 @@ import { reusableKinds, type KubeReads } from './observe/kube.ts';
 import { NodeCache } from './observe/node-cache.ts';
 import type { Observation } from './observe/observe.ts';
 import type { ObservationContext } from './observe/sources.ts';
+import { areWatched } from './observe/watched.ts';
 import { WatchedZones } from './observe/zones.ts';
 import type { EarlierObservation, Observed } from './observed/observed.ts';
 import { isTimerOfKind } from './observed/timers.ts';
@@ -235,7 +236,7 @@ export class ClusterMemory {
   recordStatusWrite(key: string, reads: KubeReads, written: EtcdCluster): void {
     const entry = this.#entry(key);
     const cluster = { ...written, spec: reads.cluster.spec };
-    if (entry.unchanged.length > 0) entry.reads = this.#budget.reserveReads(key, { ...reads, cluster });
+    if (entry.unchanged.length > 0) entry.reads = this.#cacheable(key, { ...reads, cluster });
     if (entry.earlier !== undefined) entry.earlier = withSizesWritten(entry.earlier);
     entry.writtenVersion = written.metadata?.resourceVersion;
   }
@@ -247,7 +248,12 @@ export class ClusterMemory {
     entry.reads =
       plan.kind === 'act' || entry.unchanged.length === 0
         ? undefined
-        : (entry.reads ?? this.#budget.reserveReads(key, observation.reads));
+        : (entry.reads ?? this.#cacheable(key, observation.reads));
+  }
+
+  /** Undefined if no watch would tell that the reads are outdated, or if they exceed the memory budget. */
+  #cacheable(key: string, reads: KubeReads): KubeReads | undefined {
+    return areWatched(reads) ? this.#budget.reserveReads(key, reads) : undefined;
   }
 
   #entry(key: string): ClusterEntry {

@@ -108,7 +108,7 @@ function joinMember(cluster: ClusterName, parts: MemberObjects, reads: KubeReads
     volumeLeft: volumeLeftOf(reads, parts),
     imagePod,
     restorePod: restorePodOf(cluster, reads, name),
-    ticket: ticket && ticketFacts(cluster, name, ticket),
+    ticket: ticket && { ...ticketFacts(cluster, name, ticket), ...ticketLabelFacts(cluster, name, ticket) },
     service: service && serviceFacts(cluster, name, service),
     listed,
   });
@@ -137,6 +137,10 @@ function withQuota(answer: MemberAnswer | undefined, pod: Pod | undefined): Memb
 /** Sets `unlabelled` if a Kubernetes object of a member lacks one of the member's labels, or has a wrong value. */
 const labelFacts = (cluster: ClusterName, name: string, object: KubeObject): { unlabelled?: true } =>
   hasLabels(object, memberLabels(cluster, name)) ? {} : { unlabelled: true };
+
+/** A ticket with another UID is adopted, or is among `mislabelledObjects`. */
+const ticketLabelFacts = (cluster: ClusterName, name: string, ticket: ConfigMap): { unlabelled?: true } =>
+  hasClusterUID(cluster)(ticket) ? labelFacts(cluster, name, ticket) : {};
 
 /**
  * Sets `unlabelled` if a member label of a PVC is missing or wrong, unless it is being adopted: then it still has the

@@ -132,7 +132,7 @@ export async function observeLabelled(
 }
 
 /** The Pods of members and of agents, each one once. */
-const allPodsOf = ({ pods, imagePods, restorePods, feederPods = [] }: LabelledObjects): readonly Pod[] => [
+export const allPodsOf = ({ pods, imagePods, restorePods, feederPods = [] }: LabelledObjects): readonly Pod[] => [
   ...new Set([...pods, ...imagePods, ...restorePods, ...feederPods]),
 ];
 

@@ -108,6 +108,8 @@ export interface TicketFacts extends LabelsAndAnnotations {
   readonly madeAt?: number;
   /** The ticket has no owner: its cluster was deleted with cascade=orphan. */
   readonly orphaned?: true;
+  /** A label of the operator is missing or wrong. */
+  readonly unlabelled?: true;
   readonly data: Readonly<Record<string, string>>;
 }
 

@@ -58,8 +58,8 @@ function reconcileTicketAndBudgetMetadata(o: Observed) {
   const own = { [labelNames.clusterUID]: clusterName(o).uid };
   const steps = [
     ...(o.mislabelled ?? []).map((each): Step => ({ kind: 'RestoreLabels', ...each, labels: own })),
-    ...membersWithManagedMetadata(o).flatMap((m) =>
-      applyMetadataSteps({ on: 'Ticket', name: ticketName(m.name), live: m.ticket, fields }),
+    ...membersWithManagedMetadata(o).flatMap(({ name: member, ticket: live }) =>
+      applyMetadataSteps({ on: 'Ticket', name: ticketName(member), live, fields, own: lostLabels(o, member, live) }),
     ),
     ...applyMetadataSteps({ on: 'Budget', name, live: budgetMetadataOf(o), fields }),
   ];

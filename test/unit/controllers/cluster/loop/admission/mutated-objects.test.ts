@@ -72,6 +72,23 @@ test('the retries back off, change no status, and end the warning when the polic
   expect(JSON.stringify((await run.status())?.plan)).not.toContain('FieldOverridden');
 });
 
+test.each([podKind, claimKind, configMapKind, serviceKind, disruptionBudgetKind])(
+  'each $kind gets the label of the watches back when the policy is gone',
+  async (kind: Kind<KubeObject>) => {
+    const run = await UnderPolicy.create(
+      mutating(kind, ({ metadata }) => Object.assign(metadata?.labels ?? {}, { [labels.managedBy]: 'platform' })),
+    );
+    const managers = async () =>
+      new Set((await listAll(run.env, kind)).map(({ metadata }) => metadata?.labels?.[labels.managedBy]));
+    await editSpec(run.env, inherited);
+    await run.untilSettled();
+    expect(await managers()).toEqual(new Set(['platform']));
+    run.env.policy = admitsAll;
+    await run.passes(35);
+    expect(await managers()).toEqual(new Set(['etcd-operator']));
+  },
+);
+
 test('a budget that keeps no quorum holds back a growth, and the stall names the field', async () => {
   const run = await UnderPolicy.create(setsInBudget({ minAvailable: 2 }));
   await run.env.resize(5);

@@ -1,6 +1,7 @@
 // After a change, the operator reads only the changed kind again. Before an act, it reads the other kinds too.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
+import { labels } from '../../../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../../../src/errors.ts';
 import {
   claimKind,
@@ -10,7 +11,8 @@ import {
   type Kind,
   type KubeObject,
 } from '../../../../../../src/kube/objects.ts';
-import { createSettled, editSpec } from '../../../../../support/loop/lifecycle.ts';
+import { mutating } from '../../../../../support/fakes/admission.ts';
+import { createSettled, editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';
 import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 
 const settled = new TestEnv();
@@ -53,6 +55,19 @@ test.each<[string, Kind<KubeObject>, number, string[]]>([
   const { env, passAfter } = await start();
   env.now += ms;
   expect((await passAfter(kind)).filter((request) => allReads.includes(request))).toEqual(expected);
+});
+
+test('nothing is reused while a policy hides an object from the watch', async () => {
+  const { env, passAfter, deleteService } = await start();
+  env.policy = mutating(serviceKind, ({ metadata }) => {
+    Object.assign(metadata?.labels ?? {}, { [labels.managedBy]: 'platform' });
+  });
+  for (const { metadata } of await listAll(env, serviceKind))
+    await env.others.patch(serviceKind, { ...at, name: metadata?.name ?? '' }, { metadata: {} });
+  for (let n = 0; n < 4; n += 1) await passAfter(serviceKind);
+  deleteService();
+  expect(await passAfter()).toContain('list Service');
+  expect(await listAll(env, serviceKind)).toHaveLength(5);
 });
 
 test('an act follows a read of all kinds, and one observation of the members', async () => {
