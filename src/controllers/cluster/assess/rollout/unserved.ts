@@ -14,7 +14,7 @@ import { hasProcess, loadingAllowanceMs, normalRestartMs } from '../diagnosis/se
 import { awaitsDNS } from '../dns.ts';
 import { hasFailedAfterBackOff } from '../failed-pods.ts';
 import { hasOtherData, isStartAwaited } from '../integrity/starts.ts';
-import { isHealthy, isLearner, isOnDeadNode } from '../members.ts';
+import { isHealthy, isLearner, isOnDeadNode, isVoter } from '../members.ts';
 import { isReturningToService, withdrawalExpiryMs } from '../membership/withdrawal.ts';
 import { isOutdated } from '../outdated.ts';
 import { areSidecarsProven, failingSidecarOf } from '../sidecars.ts';
@@ -38,9 +38,13 @@ export function isUnserved(o: Observed, m: ObservedMember): boolean {
   const fails = isLearner(m)
     ? replacement.state === 'stuck' || ('by' in replacement && replacement.by === 'spec')
     : // A sidecar in a crash loop is ready for a moment at each start.
-      !isRoutable(clients) || failingSidecarOf(o, m) !== undefined;
+      !isRoutable(clients) || failingSidecarOf(o, m) !== undefined || failsItsClients(o, m);
   return fails && !isExcused(o, m);
 }
+
+/** A Pod stays Ready while its etcd is too slow to serve, as after a resize. Without a quorum, each member fails. */
+const failsItsClients = (o: Observed, m: ObservedMember): boolean =>
+  isVoter(m) && o.membership.known && ['unhealthy', 'slow'].includes(diagnose(o, m).health.state);
 
 /** Whether another rule is responsible for the member, or no spec can be why it gets no clients. */
 function isExcused(o: Observed, m: ObservedMember): boolean {

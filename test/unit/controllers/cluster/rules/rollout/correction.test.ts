@@ -3,6 +3,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { diagnose } from '../../../../../../src/controllers/cluster/assess/diagnosis/diagnose.ts';
 import { serializeLastGoodSpec } from '../../../../../../src/controllers/cluster/assess/rollout/trial.ts';
+import { isHealthy } from '../../../../../../src/controllers/cluster/assess/members.ts';
 import { unservedTimer } from '../../../../../../src/controllers/cluster/assess/rollout/unserved.ts';
 import type { ObservedMember } from '../../../../../../src/controllers/cluster/observed/member.ts';
 import { planCluster } from '../../../../../../src/controllers/cluster/plan.ts';
@@ -55,12 +56,12 @@ const withEtcd =
     pod({ resources: { asked: {}, ...m.pod?.resources, ...facts } })(m);
 const startedAgo = (seconds: number) => withEtcd({ startedAt: now - seconds * 1000 });
 
-/** The timers of all members that are not Ready have run for so long. */
+/** The timers of all members that are not Ready or not healthy have run for so long. */
 const unservedFor =
   (seconds: number): Modifier =>
   (o) =>
     o.members
-      .filter((m) => m.pod?.ready === false)
+      .filter((m) => m.pod?.ready === false || !isHealthy(m))
       .reduce((each, m) => timerRunningFor(unservedTimer(o, m), seconds * 1000)(each), o);
 const budgetCounts =
   (currentHealthy: number): Modifier =>
@@ -255,6 +256,10 @@ describe('a changed member', () =>
     'stalls the rollout if it does not connect': { given: withCanary(unconnected, 90), ...revert, printed: true },
     'or hangs': { given: withCanary(hangs, 90), ...revert },
     'or is not ready': { given: withCanary(unready, 90), ...revert },
+    'or stays Ready, and answers no read in time': {
+      given: withCanary(running({ linearizable: false }), 90),
+      ...revert,
+    },
     'also while the rollout is paused': {
       given: withCanary(unready, 90, withSpec({ rollout: { paused: true } })),
       ...revert,
