@@ -122,6 +122,7 @@ export const annotations = {
   /** On a PVC: the newer minor version of etcd from which its member was rolled back without quorum. */
   rolledBackFrom: `${group}/rolled-back-from`,
   restored: `${group}/restored`,
+  deletionChecked: `${group}/deletion-checked`,
   reached: `${group}/reached`,
   lastEntry: `${group}/last-entry`,
   copiedEntry: `${group}/copied-entry`,

@@ -199,6 +199,7 @@ const memberStepEffects: {
   // The simulated budgets do not count Pods.
   CountDisruption: () => ({}),
   DryRunPod: () => ({}),
+  DryRunDeletion: () => ({}),
   DryRunEviction: () => ({}),
   EvictPod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
   ChangeImage: ({ image }, m, w) =>
@@ -377,6 +378,7 @@ function applyLatch({ latch, keep }: Extract<Step, { kind: 'Latch' }>, m: SimMem
     removed: keep === true ? undefined : (latch.removed ?? m.latch.removed),
     data: latch.data ?? m.latch.data,
     memberRole: latch.memberRole ?? m.latch.memberRole,
+    deletionChecked: latch.deletionChecked ?? m.latch.deletionChecked,
     restored,
     lastEntry,
   };

@@ -67,6 +67,7 @@ function latchOf({ name, claim, latch, noted, proof, tls, uncompared }: SimMembe
     removed: latch.removed,
     data: latch.data,
     memberRole: latch.memberRole,
+    deletionChecked: latch.deletionChecked,
     checkedContainer: checkedContainerOf(name, uncompared),
     ...parseNotes((note) => (note === 'restored' || note === 'lastEntry' ? latch[note] : undefined)),
   });

@@ -55,7 +55,7 @@ const ownKeys = new WeakMap<SimMember, string>();
 export function memberKey(m: SimMember): string {
   const known = ownKeys.get(m);
   if (known !== undefined) return known;
-  const { placed, id, started, removed, data, memberRole, restored, lastEntry } = m.latch;
+  const { placed, id, started, removed, data, memberRole, deletionChecked, restored, lastEntry } = m.latch;
   const flags = [
     m.unchecked,
     m.uncompared,
@@ -80,6 +80,7 @@ export function memberKey(m: SimMember): string {
     removed,
     data,
     memberRole,
+    deletionChecked,
     restored,
     lastEntry,
     m.restorePod,

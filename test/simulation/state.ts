@@ -237,6 +237,7 @@ export interface SimLatch {
   readonly removed: RemovalReason | undefined;
   readonly data: Latch['data'];
   readonly memberRole: Latch['memberRole'];
+  readonly deletionChecked: Latch['deletionChecked'];
   /** The text of the note. */
   readonly restored: string | undefined;
   /** The text of the note. */
@@ -256,6 +257,7 @@ export const noLatch: SimLatch = {
   removed: undefined,
   data: undefined,
   memberRole: undefined,
+  deletionChecked: undefined,
   restored: undefined,
   lastEntry: undefined,
 };

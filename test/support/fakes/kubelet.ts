@@ -244,7 +244,9 @@ export class FakeKubelet {
   }
 
   #scheduleUnlessFaulty(pod: Pod): Promise<void> {
-    return this.faultOf?.(pod)?.kind === 'noNode' ? this.#markUnschedulable(pod, noNode) : this.#schedule(pod);
+    const kind = this.faultOf?.(pod)?.kind;
+    if (kind === 'notScheduled') return Promise.resolve();
+    return kind === 'noNode' ? this.#markUnschedulable(pod, noNode) : this.#schedule(pod);
   }
 
   async #schedule(pod: Pod): Promise<void> {

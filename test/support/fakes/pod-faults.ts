@@ -19,6 +19,8 @@ export type PodFault =
   | { readonly kind: 'runtimeRefuses' }
   /** Only for a Pod that has no node yet. */
   | { readonly kind: 'noNode' }
+  /** No scheduler looks at the Pod, as with a scheduling gate. */
+  | { readonly kind: 'notScheduled' }
   /** The kubelet does not admit the Pod, which ends at once. Only for a Pod that it has not started on. */
   | { readonly kind: 'rejected' }
   /** The Pod terminates for so long. etcd runs until the end of the grace period. */

@@ -61,6 +61,8 @@ export interface Latch {
   readonly grownSize?: string;
   /** `pending`: the volume gets the data of a snapshot, and no member starts there before that. */
   readonly restored?: { readonly state: 'pending' } | { readonly state: 'done'; readonly manifest: string };
+  /** On the PVC of a restore in place: dry runs have shown that the Pods of the old members can be deleted. */
+  readonly deletionChecked?: 'Yes';
   /** The result of a point-in-time restore, or of the restore of a plain file. */
   readonly reached?: ReachedStatus;
   /** How far the data goes that is left after a loss of quorum. */
@@ -236,6 +238,7 @@ const noteFormats: { readonly [K in keyof Notes]: NoteFormat<Notes[K]> } = {
     parse: (found) => (found === 'No' ? { state: 'pending' } : { state: 'done', manifest: found }),
     format: (note) => (note.state === 'pending' ? 'No' : note.manifest),
   },
+  deletionChecked: oneOf('Yes'),
   reached: json(isReachedNote),
   lastEntry: logEntryFormat,
   copiedEntry: logEntryFormat,

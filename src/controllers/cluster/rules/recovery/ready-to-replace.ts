@@ -15,8 +15,10 @@ import { notedTLS, usesTLS, wantedTLS } from '../../desired/tls.ts';
 import type { ObservedMember, PreparedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { hasTimerLasted, timer } from '../../observed/timers.ts';
+import { latchStep } from '../../steps/claim.ts';
+import type { Step } from '../../steps/step.ts';
 import { clusterResourceRef, kubectl } from '../shared/commands.ts';
-import { act, stalled, withLowPriority, type Held, type RuleVerdict } from '../shared/rule.ts';
+import { act, actIfAny, stalled, withLowPriority, type Act, type Held, type RuleVerdict } from '../shared/rule.ts';
 import { explainStuckPods } from '../shared/terminating.ts';
 import { canClientsWrite, hasUnprovenEdit, rollOutAdvice, rollOutNowCommand, withProvenSpec } from './deferred-edit.ts';
 import { isPreflightPending } from './preflight.ts';
@@ -37,8 +39,23 @@ export function waitUntilMembersCanStart(
     waitForValidSettings(o, context) ??
     stallOnUncreatedContainer(o, context) ??
     waitForFirstPod(o, context) ??
+    waitForScheduler(o, context) ??
     waitForPreflight(o, context)
   );
+}
+
+/**
+ * Checks once, with dry runs, that Kubernetes lets the operator delete the Pods of the old members. Otherwise they would
+ * go on accepting writes after the restore has become final.
+ */
+export function checkOldPodsCanStop(o: Observed, successor: ObservedMember): Act | undefined {
+  const dryRuns = o.members.flatMap(({ name, pod }): Step[] =>
+    pod?.deleting === false ? [{ kind: 'DryRunDeletion', member: name, uid: pod.uid }] : [],
+  );
+  if (!o.membership.known || successor.latch.deletionChecked !== undefined) return undefined;
+  const message = 'The data is complete. The operator checks that it can delete the Pods of the old members.';
+  const steps = [...dryRuns, ...latchStep(successor, { deletionChecked: 'Yes' })];
+  return withLowPriority(actIfAny('RestoringSnapshot', message, steps));
 }
 
 /** The last checks before a restore takes the data from the old members. That data has their newest version. */
@@ -100,6 +117,21 @@ function stallOnUncreatedContainer(o: Observed, context: RestoreContext): Held |
 
 const preflightProblem = ({ preflight, pod }: PreparedMember): string | undefined =>
   preflight?.state === 'failed' ? `on ${pod?.node ?? ''}: ${preflight.problem}` : undefined;
+
+/**
+ * Waits until the scheduler has given each joining member a node, or has found none. The end of the old members can
+ * free a node, but does not help a Pod that no scheduler looks at, as with a scheduling gate.
+ */
+function waitForScheduler(o: Observed, context: RestoreContext): Held | undefined {
+  const m = preparationOf(o)?.joining.find(
+    (each) => each.pod?.deleting === false && each.pod.node === undefined && !awaits(diagnose(o, each).server, 'node'),
+  );
+  if (m === undefined || !hasServingMembers(o)) return undefined;
+  const { server } = diagnose(o, m);
+  if (server.state === 'waiting' && server.isOverdue) return stallOnPod(o, context, m, memberProblem(o, m));
+  const message = `The data is complete. ${m.name} has no node yet: ${memberProblem(o, m)}.`;
+  return waitForData({ ...context, next: 'The operator then stops the old members.' }, message);
+}
 
 /** Not for a joining member whose own Pod is still starting: the restore does not wait for that either. */
 function waitForPreflight(o: Observed, context: RestoreContext): Held | undefined {

@@ -154,18 +154,18 @@ describe('a restore goes on without the check', () => {
   test.each<[string, number, (env: TestEnv) => unknown]>([
     [
       'is refused',
-      25,
+      40,
       (env) => (env.policy = refusing(podKind, ({ object }) => labels.imagesFor in { ...object.metadata.labels })),
     ],
-    ['finds no room', 25, (env) => (env.kubelet.images.areNodesFull = true)],
-    ['alone cannot pull its image', 25, hasImage('ErrImagePull')],
-    ['cannot be created for 30 s', 55, (env) => (env.policy = failsWebhook)],
+    ['finds no room', 40, (env) => (env.kubelet.images.areNodesFull = true)],
+    ['alone cannot pull its image', 40, hasImage('ErrImagePull')],
+    ['cannot be created for 30 s', 70, (env) => (env.policy = failsWebhook)],
     ['makes no progress for five minutes', 400, hasImage('ContainerCreating')],
   ])('if the preflight Pod %s', async (_, maxSeconds, hinder) => {
     const env = await restoring();
     const start = env.now;
     hinder(env);
-    expect((await untilDecided(env, maxSeconds > 60 ? 5_000 : 1_000))?.clusterID).toBeUndefined();
+    expect((await untilDecided(env, maxSeconds > 100 ? 5_000 : 1_000))?.clusterID).toBeUndefined();
     expect((env.now - start) / 1000).toBeLessThan(maxSeconds);
     await expectRestored(env);
   });

@@ -2,6 +2,7 @@
 // to work. If the first one fails all the same, the status says so, and an edit corrects it.
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { annotations, labels } from '../../../../../../src/crd/labels.ts';
+import { KubeError } from '../../../../../../src/errors.ts';
 import { podKind, type Pod } from '../../../../../../src/kube/objects.ts';
 import { fromSnapshot } from '../../../../../support/builders/from-snapshot.ts';
 import { admitsAll, injectsSidecar, mutating } from '../../../../../support/fakes/admission.ts';
@@ -235,6 +236,36 @@ describe('the old members keep serving', () => {
     await until(env, async () => (await listAll(env, podKind)).filter(({ status }) => status?.podIP).length === 6);
     env.kubelet.brokenRestore = undefined;
     expect(await untilStalled(env)).toMatchObject({ clusterID, plan: { reason: 'NewMemberStuck' } });
+  });
+
+  test('while no scheduler looks at the Pod of a joining member', async () => {
+    const env = new TestEnv(settled);
+    const isJoining = ({ metadata }: Pod) =>
+      metadata?.labels?.[labels.preparedFor] !== undefined &&
+      metadata.annotations?.[annotations.pinnedTo] === undefined;
+    env.kubelet.faultOf = (pod) => (isJoining(pod) ? { kind: 'notScheduled' } : undefined);
+    env.kubelet.brokenRestore = { phase: 'Pending' };
+    await askForRestore(env);
+    await until(env, async () => (await listAll(env, podKind)).filter(isJoining).length === 2);
+    env.kubelet.brokenRestore = undefined;
+    const stall = { reason: 'NewMemberStuck', message: expect.stringContaining('scheduler') };
+    expect(await untilStalled(env)).toMatchObject({ clusterID, readyMembers: 3, plan: stall });
+    env.kubelet.faultOf = () => undefined;
+    await untilRestored(env);
+  });
+
+  test('while Kubernetes refuses to delete their Pods', async () => {
+    const env = new TestEnv(settled);
+    const remove = env.kube.delete.bind(env.kube);
+    env.kube.delete = (kind, name, ...rest) =>
+      kind.kind === 'Pod' && old.includes(name.name)
+        ? Promise.reject(new KubeError('Forbidden', 'members are protected'))
+        : remove(kind, name, ...rest);
+    await askForRestore(env);
+    await until(env, async () => (await statusOf(env))?.plan?.message.includes('members are protected') === true);
+    expect(await statusOf(env)).toMatchObject({ clusterID, readyMembers: 3 });
+    env.kube.delete = remove;
+    await untilRestored(env);
   });
 
   test('also for the newest data, which comes from their volumes', async () => {
