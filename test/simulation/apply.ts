@@ -371,14 +371,15 @@ function ticketOf({ ticket, member }: Extract<Step, { kind: 'WriteTicket' }>): S
 
 function applyLatch({ latch, keep }: Extract<Step, { kind: 'Latch' }>, m: SimMember): SimMember['latch'] {
   const { restored = m.latch.restored, lastEntry = m.latch.lastEntry } = formatNotes(latch);
+  const { data, memberRole, deletionChecked } = { ...m.latch, ...latch };
   return {
     placed: m.latch.placed || latch.claimUID !== undefined,
     id: latch.memberID === undefined ? m.latch.id : Number(latch.memberID.slice(1)),
     started: m.latch.started || latch.started !== undefined,
     removed: keep === true ? undefined : (latch.removed ?? m.latch.removed),
-    data: latch.data ?? m.latch.data,
-    memberRole: latch.memberRole ?? m.latch.memberRole,
-    deletionChecked: latch.deletionChecked ?? m.latch.deletionChecked,
+    data,
+    memberRole,
+    deletionChecked,
     restored,
     lastEntry,
   };

@@ -30,8 +30,9 @@ import { waitForCertificates, waitForData, type RestoreContext } from './restore
 export function waitUntilMembersCanStart(
   o: Observed,
   context: RestoreContext,
-  { latch }: ObservedMember,
+  successor: ObservedMember,
 ): RuleVerdict | undefined {
+  const { latch } = successor;
   return (
     waitForCertificates(o, notedTLS(latch), context.impact) ??
     stallOnExpiredCertificate(o, context, notedTLS(latch)) ??
@@ -40,7 +41,8 @@ export function waitUntilMembersCanStart(
     stallOnUncreatedContainer(o, context) ??
     waitForFirstPod(o, context) ??
     waitForScheduler(o, context) ??
-    waitForPreflight(o, context)
+    waitForPreflight(o, context) ??
+    checkOldPodsCanStop(o, successor)
   );
 }
 
@@ -48,7 +50,7 @@ export function waitUntilMembersCanStart(
  * Checks once, with dry runs, that Kubernetes lets the operator delete the Pods of the old members. Otherwise they would
  * go on accepting writes after the restore has become final.
  */
-export function checkOldPodsCanStop(o: Observed, successor: ObservedMember): Act | undefined {
+function checkOldPodsCanStop(o: Observed, successor: ObservedMember): Act | undefined {
   const dryRuns = o.members.flatMap(({ name, pod }): Step[] =>
     pod?.deleting === false ? [{ kind: 'DryRunDeletion', member: name, uid: pod.uid }] : [],
   );

@@ -51,12 +51,7 @@ import { deferralOf, withProvenSpec } from './deferred-edit.ts';
 import { handleLostVolumes } from './lost-volumes.ts';
 import { isRestoreToOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from './newest.ts';
 import { readRaftLogs } from './raft-logs.ts';
-import {
-  checkOldPodsCanStop,
-  waitForValidSettings,
-  waitUntilDataCanMove,
-  waitUntilMembersCanStart,
-} from './ready-to-replace.ts';
+import { waitForValidSettings, waitUntilDataCanMove, waitUntilMembersCanStart } from './ready-to-replace.ts';
 import {
   isOfDeletedSnapshot,
   restoreData,
@@ -142,7 +137,6 @@ function restoreFromStore(o: Observed, clusterID: string, restore: RestoreStatus
   if (verdict !== undefined) return verdict.kind === 'act' ? withLowPriority(verdict) : verdict;
   return (
     waitUntilMembersCanStart(o, purpose, successor) ??
-    checkOldPodsCanStop(o, successor) ??
     ensureNewestWrites(o, restore, successor) ??
     commitDataReplacement(o, clusterID, restore, successor)
   );
