@@ -285,6 +285,8 @@ test/unit/controllers/cluster/loop/recovery/restore-settings.test.ts:
   - a restore in place gives its members no edit that is unproven, while clients can write
   - a restore in place stops no serving member while a container of a new one cannot be created
   - a restore in place stops no serving member while a certificate has expired
+  - a restore in place stops no serving member while no scheduler looks at the Pod of a joining member
+  - a restore in place does not become final while Kubernetes refuses to delete the old Pods
   - a corrected spec reaches a first member of a restore that does not come to serve
 test/unit/controllers/cluster/loop/recovery/restore-preflight.test.ts:
   - a restore in place stops no serving member while the container runtime refuses a new etcd container
@@ -352,6 +354,7 @@ test/unit/controllers/cluster/plan.test.ts:
   - a quiet rule does not act while something that it needs is missing
 test/unit/controllers/cluster/loop/operator/reused-reads.test.ts:
   - kinds that an observation has reused are read again before an act
+  - no read is reused while a policy hides an object from the watch
 test/unit/controllers/cluster/reconcile.test.ts:
   - 'an act needs live reads: a remembered view is good enough to stay settled only'
   - a step that cannot be undone needs consistent lists
@@ -577,6 +580,7 @@ test/unit/controllers/cluster/rules/membership/roles.test.ts:
   - clients are let in once the ticket is voided
   - a voter that is cut off lets no client in
   - no election flips the gate
+  - the gate of a canary closes again if it turns out to be unconnected
   - probes prove a connection only once their number has stood
 test/unit/controllers/cluster/rules/rollout/rollout-asked.test.ts:
   - a member that restarted after the request does not restart again

@@ -151,20 +151,22 @@ describe('a restore goes on without the check', () => {
     });
   };
 
+  // The seconds count from the complete data. A limit of 20 shows that the timeout of 30 s is not awaited.
   test.each<[string, number, (env: TestEnv) => unknown]>([
     [
       'is refused',
-      40,
+      20,
       (env) => (env.policy = refusing(podKind, ({ object }) => labels.imagesFor in { ...object.metadata.labels })),
     ],
-    ['finds no room', 40, (env) => (env.kubelet.images.areNodesFull = true)],
-    ['alone cannot pull its image', 40, hasImage('ErrImagePull')],
-    ['cannot be created for 30 s', 70, (env) => (env.policy = failsWebhook)],
-    ['makes no progress for five minutes', 400, hasImage('ContainerCreating')],
+    ['finds no room', 20, (env) => (env.kubelet.images.areNodesFull = true)],
+    ['alone cannot pull its image', 20, hasImage('ErrImagePull')],
+    ['cannot be created for 30 s', 45, (env) => (env.policy = failsWebhook)],
+    ['makes no progress for five minutes', 320, hasImage('ContainerCreating')],
   ])('if the preflight Pod %s', async (_, maxSeconds, hinder) => {
     const env = await restoring();
-    const start = env.now;
     hinder(env);
+    await until(env, async () => (await statusOf(env))?.plan?.message.includes('The data is complete') === true);
+    const start = env.now;
     expect((await untilDecided(env, maxSeconds > 100 ? 5_000 : 1_000))?.clusterID).toBeUndefined();
     expect((env.now - start) / 1000).toBeLessThan(maxSeconds);
     await expectRestored(env);
