@@ -1,5 +1,6 @@
 // Compares the EndpointSlices of the client Service with the Pods that belong in them. Pure.
 import { findPodCondition, type EndpointSlice, type Pod, type Service } from '../../../kube/objects.ts';
+import { hasLabels } from './metadata.ts';
 
 /** The label by which an EndpointSlice belongs to a Service. */
 export const serviceNameLabel = 'kubernetes.io/service-name';
@@ -18,10 +19,10 @@ export const endpointKey = ({ metadata, status }: Pod): string => `${metadata?.u
 
 /** The Pods that Kubernetes has to list as ready endpoints. Other rules report a wrong selector or label. */
 export function expectedEndpoints(service: Service | undefined, pods: readonly Pod[]): readonly Pod[] {
-  const selector = Object.entries(service?.spec?.selector ?? {});
-  if (selector.length === 0) return [];
+  const selector = service?.spec?.selector ?? {};
+  if (Object.keys(selector).length === 0) return [];
   return pods
-    .filter(({ metadata }) => selector.every(([label, value]) => metadata?.labels?.[label] === value))
+    .filter((pod) => hasLabels(pod, selector))
     .filter(
       (pod) => pod.metadata?.deletionTimestamp === undefined && findPodCondition(pod, 'Ready')?.status === 'True',
     );
