@@ -61,7 +61,7 @@ export const waitingReasons = {
   ),
   WaitingForDeletedPods: waiting(
     'Deleted Pods are still terminating.',
-    'Usually nothing. A Pod on a dead node stays until the node is back: its process could still run. If the machine is off for good, taint the node as `plan.action` says, or delete the Node. A finalizer that keeps an ended Pod stalls after five minutes: repair its controller, or remove it.',
+    'Usually nothing. A Pod on a dead node stays until the node is back: its process could still run. If the machine is off for good, taint the node as `plan.action` says, or delete the Node. On a working node, a Pod that stays five minutes beyond its grace period stalls the cluster. `plan.action` then names its finalizer, or has the command that shows its events.',
   ),
   WaitingForOldCluster: waiting(
     'An earlier cluster with the same name is still being deleted.',

@@ -78,7 +78,7 @@ export interface PodFacts {
   readonly activeDeadlineSeconds?: number;
   /** The first finalizer of a terminating Pod. The operator sets none. */
   readonly finalizer?: string;
-  /** Its `deletionTimestamp`; milliseconds since the epoch. Only with `finalizer`. */
+  /** Its `deletionTimestamp`, which is the end of its grace period; milliseconds since the epoch. */
   readonly deletedAt?: number;
   /** The Pod has a new image, and the kubelet has not ended the old container yet. */
   readonly changing?: true;
@@ -267,9 +267,8 @@ export const podAddressAndNode = (pod: Pod) => ({ ip: pod.status?.podIP, node: p
 /** What others have set that ends the Pod, or keeps it from ending. */
 function endFacts({ metadata = {}, spec }: Pod) {
   const { deletionTimestamp, finalizers: [finalizer] = [] } = metadata;
-  const isKept = deletionTimestamp !== undefined && finalizer !== undefined;
   return {
     activeDeadlineSeconds: spec?.activeDeadlineSeconds,
-    ...(isKept && { finalizer, deletedAt: parseTimeMs(deletionTimestamp) }),
+    ...(deletionTimestamp !== undefined && { finalizer, deletedAt: parseTimeMs(deletionTimestamp) }),
   };
 }

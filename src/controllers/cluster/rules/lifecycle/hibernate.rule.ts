@@ -16,7 +16,7 @@ import { formatStepTargets } from '../../steps/step.ts';
 import { claimOfAbandonedRecovery } from '../outages/survivors.ts';
 import { kubectl, clusterResourceRef } from '../shared/commands.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
-import { explainStuckPods } from '../shared/terminating.ts';
+import { holdForTerminatingPods } from '../shared/terminating.ts';
 
 export const hibernateRule: Rule = {
   name: 'hibernate',
@@ -105,10 +105,8 @@ function waitForTerminatingPods(o: Observed): RuleVerdict | undefined {
   const ending = o.members.filter((m) => m.pod !== undefined);
   if (ending.length === 0) return undefined;
   const names = formatMemberNames(ending);
-  return wait('Hibernating', `The size is 0, and deleted Pods are still terminating: ${names}.`, {
-    ...explainStuckPods(o, ending),
-    ...lacksRunningMembers,
-  });
+  const message = `The size is 0, and deleted Pods are still terminating: ${names}.`;
+  return holdForTerminatingPods(o, ending, wait('Hibernating', message, lacksRunningMembers));
 }
 
 const reportHibernated = (o: Observed): RuleVerdict =>

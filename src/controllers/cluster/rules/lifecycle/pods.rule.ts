@@ -1,7 +1,5 @@
 // Each member that has a PVC gets a Pod: also after a cold start, an eviction or a deleted Pod. A new Pod cannot start
 // a second cluster, because the ticket decides how etcd starts.
-import { podStartTimeoutMs } from '../../../../values/platform-times.ts';
-import { timeSince } from '../../../../values/time.ts';
 import { mayHavePod } from '../../assess/data.ts';
 import { isQuorumDown, diagnose, isReadyToStart } from '../../assess/diagnosis/diagnose.ts';
 import { awaits, type Server } from '../../assess/diagnosis/server.ts';
@@ -32,8 +30,8 @@ import {
 } from '../membership/new-members.ts';
 import { vacatingMemberNames } from '../membership/placement.ts';
 import { correctionSteps, versionOfCorrection } from '../membership/restart.ts';
-import { act, actIfAny, stalled, wait, withLowPriority, type Act, type Rule } from '../shared/rule.ts';
-import { explainStuckPods, isKeptByFinalizer } from '../shared/terminating.ts';
+import { act, actIfAny, wait, withLowPriority, type Act, type Rule } from '../shared/rule.ts';
+import { holdForTerminatingPods } from '../shared/terminating.ts';
 
 export const podsRule: Rule = {
   name: 'pods',
@@ -204,13 +202,9 @@ function waitForTerminatingPods(o: Observed) {
   const ending = o.members.filter((m) => m.pod?.deleting === true && (m.listed !== undefined || mayHavePod(o, m)));
   if (ending.length === 0) return undefined;
   const names = formatMemberNames(ending);
-  const isOverdue = ending.some(
-    (m) => isKeptByFinalizer(m) && timeSince(o.now, m.pod?.deletedAt ?? o.now) >= podStartTimeoutMs,
-  );
-  return (isOverdue ? stalled : wait)('WaitingForDeletedPods', `Deleted Pods are still terminating: ${names}.`, {
-    ...(ending.some((m) => mayHavePod(o, m)) ? { next: 'The operator then creates new Pods.' } : {}),
-    ...explainStuckPods(o, ending),
-  });
+  const details = ending.some((m) => mayHavePod(o, m)) ? { next: 'The operator then creates new Pods.' } : {};
+  const waiting = wait('WaitingForDeletedPods', `Deleted Pods are still terminating: ${names}.`, details);
+  return holdForTerminatingPods(o, ending, waiting);
 }
 
 /** Whether a Pod that does not run gets a changed spec at once, instead of in its turn of the rollout. */

@@ -19,7 +19,7 @@ import { latchStep } from '../../steps/claim.ts';
 import type { Step } from '../../steps/step.ts';
 import { clusterResourceRef, kubectl } from '../shared/commands.ts';
 import { act, actIfAny, stalled, withLowPriority, type Act, type Held, type RuleVerdict } from '../shared/rule.ts';
-import { explainStuckPods } from '../shared/terminating.ts';
+import { holdForTerminatingPods } from '../shared/terminating.ts';
 import { canClientsWrite, hasUnprovenEdit, rollOutAdvice, rollOutNowCommand, withProvenSpec } from './deferred-edit.ts';
 import { isPreflightPending } from './preflight.ts';
 import { preparationOf, type Preparation, firstPodRefusal, isRoomNeeded, prepareFirstPodStep } from './prepared.ts';
@@ -51,10 +51,10 @@ export function waitUntilMembersCanStart(
  * go on accepting writes after the restore has become final.
  */
 function checkOldPodsCanStop(o: Observed, successor: ObservedMember): Act | undefined {
+  if (!o.membership.known || successor.latch.deletionChecked !== undefined) return undefined;
   const dryRuns = o.members.flatMap(({ name, pod }): Step[] =>
     pod?.deleting === false ? [{ kind: 'DryRunDeletion', member: name, uid: pod.uid }] : [],
   );
-  if (!o.membership.known || successor.latch.deletionChecked !== undefined) return undefined;
   const message = 'The data is complete. The operator checks that it can delete the Pods of the old members.';
   const steps = [...dryRuns, ...latchStep(successor, { deletionChecked: 'Yes' })];
   return withLowPriority(actIfAny('RestoringSnapshot', message, steps));
@@ -166,7 +166,7 @@ function waitForFirstPod(o: Observed, context: RestoreContext): RuleVerdict | un
   const next = 'The operator then stops the old members.';
   const waiting = waitForData({ ...context, next }, `The data is complete. The Pod of ${first.name} is starting.`);
   if (m?.pod === undefined) return waitForCreation(o, preparation, waiting);
-  if (m.pod.deleting) return { ...waiting, ...explainStuckPods(o, [m]) };
+  if (m.pod.deleting) return holdForTerminatingPods(o, [m], waiting);
   if (isPrepared(o, m)) return undefined;
   const { server } = diagnose(o, m);
   const isOnItsWay = server.state === 'waiting' && !server.isOverdue && server.obstacle === undefined;

@@ -45,7 +45,7 @@ import {
   blockingAllRules,
   type Held,
 } from '../shared/rule.ts';
-import { explainStuckPods } from '../shared/terminating.ts';
+import { holdForTerminatingPods } from '../shared/terminating.ts';
 import { recoverFromSurvivors } from './continue-with-data.ts';
 import { deferralOf, withProvenSpec } from './deferred-edit.ts';
 import { handleLostVolumes } from './lost-volumes.ts';
@@ -280,7 +280,7 @@ function stopOldMembers(o: Observed): RuleVerdict | undefined {
   return (
     end(old.flatMap((m) => stopMemberSteps(o, m))) ??
     (ending.length > 0
-      ? wait(reason, message, { next, ...explainStuckPods(o, ending), lacks: 'everything' })
+      ? holdForTerminatingPods(o, ending, wait(reason, message, { next, lacks: 'everything' }))
       : undefined) ??
     (record && readSurvivorLogs(o, record, old)) ??
     end(old.flatMap(releaseMemberSteps))

@@ -1,4 +1,5 @@
 // Waits for objects that are being deleted. Pure.
+import { podStartTimeoutMs } from '../../../../values/platform-times.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { outOfServiceCommand, unresponsiveNodesOf, type PodHolder } from './dead-nodes.ts';
 import { clusterName } from '../../assess/identity.ts';
@@ -7,28 +8,12 @@ import type { Observed } from '../../observed/observed.ts';
 import { kubectl, removeFinalizerCommand } from './commands.ts';
 import { wait, type Held, type UnmetNeeds } from './rule.ts';
 
-// Deleted Pods that stay, because their node does not answer, or because of a finalizer. The operator never
-// force-deletes them: two processes could then run as one member.
+// Deleted Pods that stay. The operator never force-deletes them: two processes could then run as one member.
 
-type TerminatingPod = PodHolder | ObservedMember;
-
-/** Whether only the finalizer of another controller keeps the Pod of a member: its containers have ended. */
-export const isKeptByFinalizer = (m: TerminatingPod): m is ObservedMember =>
-  'latch' in m && m.pod?.finished === true && m.pod.finalizer !== undefined;
-
-function explainFinalizer(o: Observed, { name, pod }: ObservedMember) {
-  const finalizer = pod?.finalizer ?? '';
-  return {
-    next: `Pod ${name} has ended, and stays until its finalizer ${finalizer} is removed.`,
-    action: `Check the controller of this finalizer. If it is gone, run ${removeFinalizerCommand(o, `pod ${name}`, finalizer, 0)}.`,
-  };
-}
-
-/** The status texts on terminating Pods that Kubernetes does not remove: why they stay, and how the user frees them. */
-export function explainStuckPods(o: Observed, members: readonly TerminatingPod[]): { next?: string; action?: string } {
-  const nodes = unresponsiveNodesOf(o, members);
-  const kept = members.find(isKeptByFinalizer);
-  if (nodes.length === 0) return kept === undefined ? {} : explainFinalizer(o, kept);
+/** The status texts on terminating Pods whose node does not answer: why they stay, and how the user frees them. */
+export function explainStuckPods(o: Observed, holders: readonly PodHolder[]): { next?: string; action?: string } {
+  const nodes = unresponsiveNodesOf(o, holders);
+  if (nodes.length === 0) return {};
   const names = formatShortList(nodes);
   const isKnown = nodes.some((node) => o.nodes[node] !== undefined);
   return {
@@ -36,6 +21,36 @@ export function explainStuckPods(o: Observed, members: readonly TerminatingPod[]
       ? `Pods stay until node ${names} answers again: their processes could still run.`
       : `If this stays, node ${names} is probably down.`,
     action: `Only if the machine is switched off for good, run ${outOfServiceCommand(nodes)}.`,
+  };
+}
+
+/**
+ * Turns the wait for the deleted Pods of these members into a stall, if one stays long after its grace period, whatever
+ * the cause is. Not on a node that does not answer, which can come back.
+ */
+export function holdForTerminatingPods(o: Observed, members: readonly ObservedMember[], waiting: Held): Held {
+  const onLiveNodes = members.filter((m) => isKeptByFinalizer(m) || unresponsiveNodesOf(o, [m]).length === 0);
+  const overdue = onLiveNodes.find(({ pod }) => o.now - (pod?.deletedAt ?? o.now) >= podStartTimeoutMs);
+  if (overdue !== undefined)
+    return { ...waiting, kind: 'stalled', reason: 'WaitingForDeletedPods', ...explainCause(o, overdue) };
+  const kept = members.find(isKeptByFinalizer);
+  const others = members.filter((m) => !onLiveNodes.includes(m));
+  return { ...waiting, ...(kept && explainCause(o, kept)), ...explainStuckPods(o, others) };
+}
+
+/** Whether only the finalizer of another controller keeps the Pod: its containers have ended. */
+const isKeptByFinalizer = ({ pod }: ObservedMember): boolean => pod?.finished === true && pod.finalizer !== undefined;
+
+function explainCause(o: Observed, m: ObservedMember) {
+  const { name, pod: { finalizer = '' } = {} } = m;
+  if (!isKeptByFinalizer(m))
+    return {
+      next: `The grace period of Pod ${name} is over, and its kubelet has not ended it.`,
+      action: `Repair the cause that its events name: ${kubectl(o, `describe pod ${name}`)}. Do not force-delete the Pod: etcd could still run.`,
+    };
+  return {
+    next: `Pod ${name} has ended, and stays until its finalizer ${finalizer} is removed.`,
+    action: `Check the controller of this finalizer. If it is gone, run ${removeFinalizerCommand(o, `pod ${name}`, finalizer, 0)}.`,
   };
 }
 

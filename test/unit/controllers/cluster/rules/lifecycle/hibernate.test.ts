@@ -15,6 +15,7 @@ import {
   members,
   noClaim,
   noPod,
+  now,
   observed,
   pod,
   ticket,
@@ -104,6 +105,16 @@ describe('hibernate', () => {
       ),
       expected: { kind: 'wait', reason: 'Hibernating', holds: needsMembers },
       names: ['shop-bbbbb'],
+    },
+    'a Pod that does not end stalls the hibernation': {
+      given: observed(
+        sizeZero,
+        members(member('a', stopped()), member('b', voter(), pod({ deleting: true, deletedAt: now - 300_000 }))),
+        withoutQuorum,
+        (o) => ({ ...o, nodes: { 'node-b': { gone: false, ready: true, cordoned: false } } }),
+      ),
+      expected: { kind: 'stalled', reason: 'WaitingForDeletedPods', holds: needsMembers },
+      commands: ['kubectl -n prod describe pod shop-bbbbb'],
     },
     'a Pod that protects a deleted PVC stays, and the other Pods are deleted': {
       given: observed(sizeZero, members(member('a', voter()), member('b', voter(), claim({ deleting: true })))),

@@ -24,6 +24,9 @@ import { testRuleTable } from '../../../../../support/rule-table.ts';
 
 const terminating = (short: string) => member(short, voter(), pod({ deleting: true }));
 
+/** `ms`: since the end of the grace period. */
+const terminatingFor = (short: string, ms: number) =>
+  member(short, voter(), pod({ deleting: true, deletedAt: now - ms }));
 const keptByFinalizer = (short: string, ms: number, finished = true) =>
   member(short, voter(), pod({ deleting: true, finished, finalizer: 'example.com/logs', deletedAt: now - ms }));
 const firstFinalizer = '"path":"/metadata/finalizers/0"';
@@ -92,9 +95,29 @@ testRuleTable(podsRule, {
     commands: [removesFinalizer],
   },
   'a finalizer is not blamed while the containers can still run': {
-    given: observed(members(keptByFinalizer('a', 300_000, false), member('b', voter())), nodeIs('a')),
+    given: observed(members(keptByFinalizer('a', 299_000, false), member('b', voter())), nodeIs('a')),
     expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
     commands: [],
+  },
+  'a finalizer is named also if the operator cannot read Nodes': {
+    given: observed(members(keptByFinalizer('a', 300_000), member('b', voter()))),
+    expected: { kind: 'stalled', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: [removesFinalizer],
+  },
+  'a Pod that a working node does not end stalls too, whatever the cause is': {
+    given: observed(members(terminatingFor('a', 300_000), member('b', voter())), nodeIs('a')),
+    expected: { kind: 'stalled', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: ['kubectl -n prod describe pod shop-aaaaa'],
+  },
+  'a long grace period is no stall': {
+    given: observed(members(terminatingFor('a', -3_600_000), member('b', voter())), nodeIs('a')),
+    expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: [],
+  },
+  'a Pod on a dead node is no stall, because the node can come back': {
+    given: observed(members(terminatingFor('a', 300_000), member('b', voter())), nodeIs('a', { ready: false })),
+    expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: ['kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
   },
   'Kubernetes removes the Pods of a deleted node': {
     given: observed(members(terminating('a'), member('b', voter())), nodeIs('a', { gone: true, ready: false })),
