@@ -95,8 +95,8 @@ type PlanMessages = Pick<PlanStatus, 'message' | 'next' | 'action'>;
 function planMessagesOf(plan: Plan, failure: ReportedFailure | undefined): PlanMessages {
   if (failure !== undefined && isTerminatingNamespaceMessage(failure.message))
     return terminatingNamespaceMessages(plan);
-  const { message, next, action } = { next: undefined, action: undefined, ...plan };
-  const refusal = refusalMessagesOf(failure);
+  const { message, next, action, ifRefused } = { next: undefined, action: undefined, ifRefused: undefined, ...plan };
+  const refusal = refusalMessagesOf(failure, ifRefused);
   return withoutUndefined<PlanMessages>({
     message: shortenMessage(refusal?.message ?? message),
     next: refusal?.next ?? (failure === undefined ? shortenMessage(next) : retryMessage(failure)),
@@ -134,12 +134,13 @@ const retryMessage = ({ message, degrades }: ReportedFailure): string =>
 /**
  * The texts if Kubernetes refuses a step. `message` has its answer, possibly cut off; `kubectl get -o wide` shows it.
  */
-const refusalMessagesOf = (failure: ReportedFailure | undefined): PlanMessages | undefined =>
+const refusalMessagesOf = (failure: ReportedFailure | undefined, otherWay = ''): PlanMessages | undefined =>
   isKubernetesRefusal(failure)
     ? {
         message: `Kubernetes refuses a step: ${withFullStop(refusalCauseOf(failure.message))}`,
         next: 'The operator tries again, and continues when Kubernetes accepts the step.',
-        action: `${refusalAdvice(failure.message)}. The condition \`Degraded\` has the whole answer.`,
+        action:
+          `${refusalAdvice(failure.message)}. The condition \`Degraded\` has the whole answer. ${otherWay}`.trimEnd(),
       }
     : undefined;
 
@@ -172,11 +173,13 @@ const refusalAdvice = (refusal: string): string =>
   'Fix what Kubernetes names: the spec, a quota, a policy or a missing permission';
 
 /**
- * The cause in a refusal of Kubernetes, without `pods "x" is forbidden`: the step has named the object already, and the
- * cause then has more room.
+ * The cause in a refusal of Kubernetes, without `pods "x" is forbidden`: the step has named the object already. That
+ * leaves more room for the cause, as does a policy without its kind and binding.
  */
 export const refusalCauseOf = (refusal: string): string =>
-  stripUnusableSCCs(refusal).replace(/: \S+ "[^"]+" is (forbidden|invalid): /, ': ');
+  stripUnusableSCCs(refusal)
+    .replace(/: \S+ "[^"]+" is (forbidden|invalid): /, ': ')
+    .replace(/ValidatingAdmissionPolicy ('[^']+') with binding '[^']+' denied request: /, 'policy $1: ');
 
 /** The default number of characters to which texts in `status.plan` are truncated. */
 const maxPlanMessageLength = 200;

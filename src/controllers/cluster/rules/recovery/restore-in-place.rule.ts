@@ -47,7 +47,7 @@ import {
 } from '../shared/rule.ts';
 import { holdForTerminatingPods } from '../shared/terminating.ts';
 import { recoverFromSurvivors } from './continue-with-data.ts';
-import { deferralOf, withProvenSpec } from './deferred-edit.ts';
+import { deferralOf, hasUnprovenEdit, rollOutAdvice, withProvenSpec } from './deferred-edit.ts';
 import { handleLostVolumes } from './lost-volumes.ts';
 import { isRestoreToOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from './newest.ts';
 import { readRaftLogs } from './raft-logs.ts';
@@ -121,7 +121,9 @@ function continueRestore(o: Observed, clusterID: string, restore: RestoreStatus)
   const why = cancellationCause(o, restore);
   if (why !== undefined) return cancelRestore(o, why);
   if (isHibernated(o)) return undefined;
-  return (restore.bootstrap.reached === undefined ? restoreFromStore : restoreFromMemberVolumes)(o, clusterID, restore);
+  const advance = restore.bootstrap.reached === undefined ? restoreFromStore : restoreFromMemberVolumes;
+  const verdict = advance(o, clusterID, restore);
+  return verdict?.kind === 'act' && hasUnprovenEdit(o) ? { ...verdict, ifRefused: rollOutAdvice(o) } : verdict;
 }
 
 /** Restores from the backup store to a new PVC, and then replaces the cluster's data with it. */

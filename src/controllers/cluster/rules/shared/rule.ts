@@ -48,6 +48,8 @@ export interface Act extends VerdictMessages {
   readonly endsOutage?: true;
   /** The steps repeat an attempt that has failed. They run as a quiet act, so that the plan goes on naming the cause. */
   readonly isRetry?: true;
+  /** Another way out if Kubernetes refuses a step. It follows the advice for the refusal. */
+  readonly ifRefused?: string;
 }
 
 /** A verdict that executes nothing. `wait` ends by itself; for `stalled` a person must act. */

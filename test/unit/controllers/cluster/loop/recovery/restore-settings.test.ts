@@ -254,6 +254,22 @@ describe('the old members keep serving', () => {
     await untilRestored(env);
   });
 
+  test('while Kubernetes refuses the last settings, until the edit is rolled out as the action says', async () => {
+    const env = new TestEnv(settled);
+    await editSpec(env, { ...closedWindow, pod: { serviceAccountName: 'renamed' } });
+    env.policy = mutating(podKind, ({ spec }, { old: before }) => {
+      if (before === undefined && spec?.serviceAccountName !== 'renamed')
+        throw new KubeError('Forbidden', 'error looking up service account');
+    });
+    await askForRestore(env);
+    await until(env, async () => (await statusOf(env))?.plan?.message.includes('service account') === true);
+    const status = await statusOf(env);
+    expect(status).toMatchObject({ clusterID, readyMembers: 3 });
+    expect(status?.plan?.action).toContain('`spec.pod` after its rollout. To roll it out now, run');
+    await editSpec(env, { maintenance: null });
+    await untilRestored(env);
+  });
+
   test('while Kubernetes refuses to delete their Pods', async () => {
     const env = new TestEnv(settled);
     const remove = env.kube.delete.bind(env.kube);
