@@ -1295,3 +1295,6 @@ test/simulation/year/year.test.ts:
   - after a clock went back, the date of a base expires no writes
 test/unit/controllers/cluster/rules/recovery/newest.test.ts:
   - a restore to the newest point takes the volumes of members that are only slow
+test/unit/controllers/cluster/loop/admission/metadata-at-creation.test.ts:
+  - a correction of labels or annotations reaches a voter that gets no clients, with a new Pod
+  - a value that admission overrides restarts no Pod that is still starting

@@ -141,6 +141,10 @@ export const annotations = {
    */
   podHash: `${group}/pod-hash`,
   imageHash: `${group}/image-hash`,
+  /** On a Pod: the hash of the labels and annotations that it last got from the spec. Absent: none, or not known. */
+  metadataHash: `${group}/metadata-hash`,
+  /** On a Pod that has not served since the spec changed its metadata: that time, in milliseconds since the epoch. */
+  metadataChangedAt: `${group}/metadata-changed-at`,
   /**
    * On a Pod beside the members: the hash of its settings. While it waits, a Pod with other settings replaces it. On an
    * EtcdSnapshot: those of its last retry.

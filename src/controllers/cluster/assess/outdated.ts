@@ -3,6 +3,7 @@
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { memoizeByObjectAndKey } from '../../../values/memo.ts';
+import { timeSince } from '../../../values/time.ts';
 import type { Resources } from '../desired/amounts.ts';
 import { podHashesOf } from '../desired/pod.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -70,14 +71,22 @@ export const isPostponed = (o: OutdatedInputs, m: ObservedMember): boolean =>
 
 /**
  * Whether a member's Pod is outdated: it has another spec hash, an unfinished in-place resize, a file system that waits
- * for a new Pod to grow, or lacks a patch that admission blocks. After a resize has begun, the Pod possibly differs
+ * for a new Pod to grow, or a patch that is blocked or did not help. After a resize has begun, the Pod possibly differs
  * from its hash.
  */
 const hasOldPod = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
-  hasOtherHash(o, m, version) ||
-  m.pod?.resources?.open !== undefined ||
-  (m.pod !== undefined && awaitsNewPod(m)) ||
-  blockedPatchOf(o, m) !== undefined;
+  hasOtherHash(o, m, version) || m.pod?.resources?.open !== undefined || needsPodDespiteHash(o, m);
+
+/** Whether only a new Pod helps, although the hash of this one can be right. */
+const needsPodDespiteHash = (o: OutdatedInputs, m: ObservedMember): boolean =>
+  (m.pod !== undefined && awaitsNewPod(m)) || blockedPatchOf(o, m) !== undefined || hasPatchFailedToHelp(o, m);
+
+/** How long changed labels and annotations get to repair a member, as through a NetworkPolicy that selects them. */
+const patchEffectMs = 30_000;
+
+/** Admission reads labels and annotations when a Pod is created, so only a new Pod has the whole change. */
+const hasPatchFailedToHelp = ({ now }: OutdatedInputs, { pod }: ObservedMember): boolean =>
+  pod?.ready === false && pod.metadataChangedAt !== undefined && timeSince(now, pod.metadataChangedAt) >= patchEffectMs;
 
 /** Why the member gets a change of the spec only with a new Pod: admission refuses the patch, or makes it a restart. */
 export function blockedPatchOf({ refusals, cluster }: OutdatedInputs, { pod }: ObservedMember): string | undefined {
@@ -106,7 +115,7 @@ export const nextPodHash = (o: OutdatedInputs, m: ObservedMember): string =>
 export function lacksOnlyResources(o: OutdatedInputs, m: ObservedMember, resources: Resources): boolean {
   const { version } = m.latch;
   if (version === undefined || version !== nextVersionOf(o, m)) return false;
-  if (hasOtherImage(o, m, version) || isRestartDue(o, m) || awaitsNewPod(m) || blockedPatchOf(o, m)) return false;
+  if (hasOtherImage(o, m, version) || isRestartDue(o, m) || needsPodDespiteHash(o, m)) return false;
   return podHashOf(o, m, { ...specForMember(o, m), resources }, version) === m.pod?.podHash;
 }
 

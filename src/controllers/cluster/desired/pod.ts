@@ -34,7 +34,8 @@ export function desiredPod(input: PodInput): Pod {
   const inMemory = spec.storage.medium === 'Memory';
   const hashes = podHashesOf(spec, settings, version, tls);
   const own = { ...memberLabels(cluster, member), [labels.role]: role };
-  const metadata = ownedObjectMetadata(cluster, member, own, userFieldsOfPod(cluster, spec));
+  const fields = userFieldsOfPod(cluster, spec);
+  const metadata = ownedObjectMetadata(cluster, member, own, fields);
   const made = withNamespaceGuard(withNoProxy(memberPodSpec(input), cluster, spec), cluster.namespace);
   // A lost Pod comes back even while the spec is invalid.
   const sidecars = forbiddenSidecarSecrets(cluster.name, spec).length === 0 ? sidecarContainers(spec) : [];
@@ -47,6 +48,7 @@ export function desiredPod(input: PodInput): Pod {
         ...metadata.annotations,
         [annotations.podHash]: hashes.pod,
         [annotations.imageHash]: hashes.image,
+        ...withoutUndefined({ [annotations.metadataHash]: metadataHashOf(fields) }),
         [annotations.resources]: JSON.stringify(spec.resources),
         ...imagesAnnotation(made.containers),
         ...sidecarsAnnotation(sidecars),
@@ -69,6 +71,10 @@ const sidecarsAnnotation = (sidecars: readonly Raw<V1Container>[]): Record<strin
 /** Labels and annotations that the spec sets on Pods, new and existing ones. */
 export const userFieldsOfPod = (cluster: ClusterName, { pod }: EtcdClusterSpec): UserFields =>
   withInherited(cluster, userFields(pod?.labels, pod?.annotations));
+
+/** Undefined if the spec sets no labels and annotations. */
+export const metadataHashOf = ({ labels: given, annotations: notes }: UserFields): string | undefined =>
+  Object.keys({ ...given, ...notes }).length === 0 ? undefined : hash([given, notes]);
 
 /** The settings for the agent Pods of a cluster. */
 export const agentSpecOf = ({ cluster, spec }: Pick<ContainerInput, 'cluster' | 'spec'>): AgentSpec => ({

@@ -32,6 +32,9 @@ export interface PodFacts {
   readonly role: Role;
   readonly podHash: string;
   readonly imageHash: string;
+  readonly metadataHash?: string;
+  /** When the spec changed its labels or annotations, if it has not served since; milliseconds since the epoch. */
+  readonly metadataChangedAt?: number;
   /** How the member uses TLS. Absent: not at all. */
   readonly tls?: PodTLS;
   /** The member has https, and asks clients for no certificate. */
@@ -129,6 +132,7 @@ export function podFacts(pod: Pod): PodFacts {
     proxyExceptions: proxyExceptionsOf(pod),
     ...endFacts(pod),
     ...operatorMetadataFacts(pod),
+    ...metadataChangeFacts(pod),
     ...clientAuthFacts(pod),
     ...storageFacts(pod),
     ...unreservedMetadata(pod),
@@ -201,6 +205,11 @@ function operatorMetadataFacts(pod: Pod) {
     touched: touched === undefined ? undefined : Number(touched),
     ...containerIdentityFacts(pod),
   };
+}
+
+function metadataChangeFacts({ metadata }: Pod) {
+  const { [annotations.metadataHash]: metadataHash, [annotations.metadataChangedAt]: at } = metadata?.annotations ?? {};
+  return { metadataHash, metadataChangedAt: at === undefined ? undefined : Number(at) };
 }
 
 /**

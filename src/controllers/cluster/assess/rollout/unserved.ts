@@ -42,6 +42,10 @@ export function isUnserved(o: Observed, m: ObservedMember): boolean {
   return fails && !isExcused(o, m);
 }
 
+/** Like `isUnserved`, but also before the kubelet has started the container. */
+export const isUnservedOrPending = (o: Observed, m: ObservedMember): boolean =>
+  diagnose(o, m).server.state === 'waiting' ? !isExcused(o, m) : isUnserved(o, m);
+
 /** A Pod stays Ready while its etcd is too slow to serve, as after a resize. Without a quorum, each member fails. */
 const failsItsClients = (o: Observed, m: ObservedMember): boolean =>
   isVoter(m) && o.membership.known && ['unhealthy', 'slow'].includes(diagnose(o, m).health.state);

@@ -2,10 +2,12 @@
 // be removed, or was removed, keeps its metadata: the PVC then still says what the member was. The rules for Services
 // also update the labels of Services.
 import { annotations, labels as labelNames } from '../../../../crd/labels.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { clusterName } from '../../assess/identity.ts';
+import { isUnservedOrPending } from '../../assess/rollout/unserved.ts';
 import { userFieldsOfClaim } from '../../desired/claim.ts';
 import { memberLabels, ticketName } from '../../desired/names.ts';
-import { userFieldsOfPod } from '../../desired/pod.ts';
+import { metadataHashOf, userFieldsOfPod } from '../../desired/pod.ts';
 import { fieldNamesAnnotation, removedFields, withInherited, type UserFields } from '../../desired/user-fields.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import { unreservedMetadata, type LabelsAndAnnotations } from '../../observed/metadata.ts';
@@ -42,10 +44,27 @@ function reconcileClaimMetadata(o: Observed) {
 /** Plans the updates of labels and annotations on the members' Pods, which need no restart. */
 function reconcilePodMetadata(o: Observed) {
   const fields = userFieldsOfPod(clusterName(o), o.cluster.spec);
-  const steps = membersWithManagedMetadata(o).flatMap(({ name, pod }) =>
-    applyMetadataSteps({ on: 'Pod', name, live: pod, fields, own: lostLabels(o, name, pod) }),
-  );
+  const steps = membersWithManagedMetadata(o).flatMap((m) => podMetadataSteps(o, m, fields));
   return updateMetadata('LabelingPods', 'Pods, without a restart', steps);
+}
+
+/**
+ * A change that reaches a member without clients is noted on its Pod until it serves. If it does not come to serve, the
+ * note makes the Pod outdated. The hash tells a change of the spec from a value that admission keeps overriding.
+ */
+function podMetadataSteps(o: Observed, m: ObservedMember, fields: UserFields): MetadataStep[] {
+  const { name, pod } = m;
+  if (pod === undefined) return [];
+  const target = { on: 'Pod', name, live: pod, fields, own: lostLabels(o, name, pod) } as const;
+  const hash = metadataHashOf(fields);
+  const fails = isUnservedOrPending(o, m);
+  const isChanged = hash !== pod.metadataHash && applyMetadataSteps({ ...target, own: {} }).length > 0;
+  const notes = {
+    ...(pod.metadataChangedAt !== undefined && !fails && { [annotations.metadataChangedAt]: undefined }),
+    ...(isChanged && { [annotations.metadataHash]: hash }),
+    ...(isChanged && fails && { [annotations.metadataChangedAt]: String(o.now) }),
+  };
+  return applyMetadataSteps({ ...target, notes });
 }
 
 /** The operator's own labels for an object that has lost one of them; otherwise none. */
@@ -82,6 +101,8 @@ interface MetadataTarget extends Pick<MetadataStep, 'on' | 'name'> {
   readonly fields: UserFields;
   /** The labels by which the operator and Services find the object, if one was removed or changed. */
   readonly own?: Entries;
+  /** Annotations of the operator that change. Undefined removes one. */
+  readonly notes?: Readonly<Record<string, string | undefined>>;
 }
 
 interface LiveMetadata extends LabelsAndAnnotations {
@@ -89,16 +110,21 @@ interface LiveMetadata extends LabelsAndAnnotations {
   readonly deleting?: boolean;
 }
 
-function applyMetadataSteps({ on, name, live, fields, own = {} }: MetadataTarget): MetadataStep[] {
+function applyMetadataSteps({ on, name, live, fields, own = {}, notes = {} }: MetadataTarget): MetadataStep[] {
   if (live === undefined || live.deleting === true) return [];
-  const { uid, labels = {}, annotations: notes = {} } = live;
   const wanted = { ...fields.annotations, ...fieldNamesAnnotation(fields) };
-  const isSame = notes[annotations.given] === wanted[annotations.given] && Object.keys(own).length === 0;
-  if (isSame && containsAllEntries(labels, fields.labels) && containsAllEntries(notes, wanted)) return [];
-  const metadata = { labels: { ...fields.labels, ...own }, annotations: wanted };
-  const without = removedFields(notes[annotations.given], fields);
-  return [{ kind: 'ApplyMetadata', on, name, uid, metadata, without }];
+  if (hasMetadata(live, fields.labels, wanted) && Object.keys({ ...own, ...notes }).length === 0) return [];
+  const metadata = { labels: { ...fields.labels, ...own }, annotations: { ...wanted, ...withoutUndefined(notes) } };
+  const removed = removedFields(live.annotations?.[annotations.given], fields);
+  const ended = Object.keys(notes).filter((note) => notes[note] === undefined);
+  const without = { ...removed, annotations: [...removed.annotations, ...ended] };
+  return [{ kind: 'ApplyMetadata', on, name, uid: live.uid, metadata, without }];
 }
+
+const hasMetadata = ({ labels = {}, annotations: notes = {} }: LiveMetadata, wantedLabels: Entries, wanted: Entries) =>
+  notes[annotations.given] === wanted[annotations.given] &&
+  containsAllEntries(labels, wantedLabels) &&
+  containsAllEntries(notes, wanted);
 
 const containsAllEntries = (live: Entries, wanted: Entries): boolean =>
   Object.entries(wanted).every(([name, value]) => live[name] === value);

@@ -51,6 +51,7 @@ metadata:
     etcdoperator.dev/given: labels:app.kubernetes.io/instance,labels:team,annotations:example.com/owner,annotations:example.com/scrape
     etcdoperator.dev/pod-hash: d893ae4c794e487d
     etcdoperator.dev/image-hash: b152344b6a7f71ec
+    etcdoperator.dev/metadata-hash: c335c5b5ef30ddc6
     etcdoperator.dev/resources: '{"requests":{"cpu":"1","memory":"4Gi"},"limits":{"cpu":"2500m","memory":"8Gi"}}'
     etcdoperator.dev/images: etcd=registry.example.com:5000/mirror/etcd:v3.5.35@sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
 spec:
