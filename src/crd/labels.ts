@@ -115,6 +115,8 @@ export const annotations = {
   formerUntil: `${group}/former-until`,
   /** On a PVC: the hash of the size and the class that the spec asked for. */
   storageHash: `${group}/storage-hash`,
+  /** On a PVC: the StorageClass that the spec asked for. Admission can give it another one. */
+  requestedClass: `${group}/requested-class`,
   /** On a PVC: the UID of the first EtcdCluster that had this data, if another one has adopted it. */
   originalUID: `${group}/original-uid`,
   /** On a PVC: the size that automatic growth has chosen. */

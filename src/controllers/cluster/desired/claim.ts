@@ -4,6 +4,7 @@ import { annotations } from '../../../crd/labels.ts';
 import { isReservedLabelOnClaims, isReservedClaimAnnotation } from '../../../crd/schema/patterns.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim } from '../../../kube/objects.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { memberLabels, type ClusterName } from './names.ts';
 import { storageHash } from './pod.ts';
 import { noTLS } from './tls.ts';
@@ -53,6 +54,7 @@ export function desiredClaim({
         ...(grownSize === undefined ? {} : { [annotations.grownSize]: grownSize }),
         ...(originalUID === undefined ? {} : { [annotations.originalUID]: originalUID }),
         [annotations.storageHash]: storageHash(spec),
+        ...withoutUndefined({ [annotations.requestedClass]: storageClassName }),
       },
     },
     spec: {

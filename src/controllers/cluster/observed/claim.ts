@@ -23,6 +23,8 @@ export interface ClaimFacts {
   readonly storageClassName?: string;
   /** Of what the spec asked for when the PVC was created. Absent on PVCs of older operators. */
   readonly storageHash?: string;
+  /** Absent also if the spec named no class. */
+  readonly requestedClass?: string;
   /** In bytes. */
   readonly requested?: number;
   /** In bytes, after the file system has grown too. Absent before the PVC is bound. */
@@ -74,10 +76,11 @@ const restoreClaimFacts = (claim: Claim): Pick<ClaimFacts, 'createdAt'> =>
 /** The StorageClass of a PVC, its requested and actual size, and the state of its expansion. */
 const sizeFacts = (
   claim: Claim,
-): Pick<ClaimFacts, 'storageClassName' | 'storageHash' | 'requested' | 'capacity' | 'growth'> =>
+): Pick<ClaimFacts, 'storageClassName' | 'storageHash' | 'requestedClass' | 'requested' | 'capacity' | 'growth'> =>
   withoutUndefined({
     storageClassName: claim.spec?.storageClassName,
     storageHash: claim.metadata?.annotations?.[annotations.storageHash],
+    requestedClass: claim.metadata?.annotations?.[annotations.requestedClass],
     requested: storageBytes(claim.spec?.resources?.requests),
     capacity: storageBytes(claim.status?.capacity),
     growth: volumeExpansionFacts(claim),

@@ -34,6 +34,7 @@ import {
   leftoverWarning,
 } from '../rules/recovery/disaster-recovery.report.ts';
 import type { Warning } from '../rules/shared/warning.ts';
+import { overriddenClassWarning } from '../rules/storage/class.report.ts';
 import { growthWarning, quotaWarning, smallVolumeWarning, walWarning } from '../rules/storage/growth.report.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
@@ -55,6 +56,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   formerTenantsWarning,
   growthWarning,
   quotaWarning,
+  overriddenClassWarning,
   policyWarnings,
   grantWarnings,
   unusablePasswordWarnings,

@@ -112,13 +112,19 @@ export function volumeTimers(m: ObservedMember): readonly Timer[] {
 
 export type MemberWithClaim = ObservedMember & { readonly claim: ClaimFacts };
 
+/** Whether the PVC was created with the class of the spec, and got another one. So would that of a replacement. */
+export function isClassOverridden({ cluster }: Observed, { claim }: ObservedMember): boolean {
+  const { storageClassName: wanted } = cluster.spec.storage;
+  return wanted !== undefined && claim?.requestedClass === wanted && (claim.storageClassName ?? '') !== wanted;
+}
+
 /** Why this volume never becomes what the spec asks for. A part of a sentence, like all reasons in this file. */
 export function volumeMismatchReason(o: Observed, m: ObservedMember): string | undefined {
   const { claim } = m;
   if (claim === undefined) return undefined;
   const { storageClassName } = o.cluster.spec.storage;
   const has = claim.storageClassName ?? '';
-  if (storageClassName !== undefined && storageClassName !== has)
+  if (storageClassName !== undefined && storageClassName !== has && !isClassOverridden(o, m))
     return `its volume has ${formatStorageClass(has)}, and the spec asks for ${formatStorageClass(storageClassName)}`;
   if (isOversized(o, m))
     return `its volume must shrink from ${formatBytes(claim.requested ?? 0)} to ${o.cluster.spec.storage.size}`;
@@ -159,7 +165,7 @@ const isExpansionStuck = (o: Observed, m: ObservedMember): boolean =>
   hasTimerLasted(o, timer('growing', m), expansionTimeoutMs) && !awaitsNewPod(m);
 
 /** Names a StorageClass for a message: `StorageClass fast`, or `no StorageClass`. */
-const formatStorageClass = (className: string): string =>
+export const formatStorageClass = (className: string): string =>
   className === '' ? 'no StorageClass' : `StorageClass ${className}`;
 
 /** Whether `storage.updatePolicy` is `Replace`: a member whose volume cannot follow the spec is replaced. */

@@ -15,6 +15,7 @@ metadata:
     etcdoperator.dev/given: labels:team,annotations:backup.example.com/plan
     etcdoperator.dev/version: 3.5.35
     etcdoperator.dev/storage-hash: 038de286013b10f7
+    etcdoperator.dev/requested-class: fast
 spec:
   accessModes:
     - ReadWriteOnce
