@@ -207,9 +207,22 @@ export class FakeKubelet {
     await this.#runIfAdmitted(pod);
   }
 
+  #isEvicted(pod: Pod): boolean {
+    const fault = this.faultOf?.(pod);
+    const ageMs = this.now() - Date.parse(pod.metadata?.creationTimestamp ?? '');
+    return fault?.kind === 'evicted' && ageMs >= fault.afterMs;
+  }
+
+  async #evict(pod: Pod): Promise<void> {
+    this.#etcd.stop(this.#sandboxes.get(uidOf(pod))?.ip ?? '');
+    const status = { phase: 'Succeeded', conditions: [{ type: 'Ready', status: 'False' }] };
+    await this.#kube.patch(podKind, namespacedNameOf(pod), patchOf({ status }), 'status');
+  }
+
   /** A Pod that the kubelet does not admit ends for good, and stays so when its fault has ended. */
   async #runIfAdmitted(pod: Pod): Promise<void> {
     if (pod.status?.reason === rejection.reason) return;
+    if (this.#isEvicted(pod)) return this.#evict(pod);
     if (!this.#sandboxes.has(uidOf(pod)) && this.faultOf?.(pod)?.kind === 'rejected') {
       await this.#kube.patch(podKind, namespacedNameOf(pod), patchOf({ status: rejection }), 'status');
       return;

@@ -23,6 +23,8 @@ export type PodFault =
   | { readonly kind: 'notScheduled' }
   /** The kubelet does not admit the Pod, which ends at once. Only for a Pod that it has not started on. */
   | { readonly kind: 'rejected' }
+  /** The kubelet ends the Pod for good when it is this old. As after a clean exit of etcd, it gives no reason. */
+  | { readonly kind: 'evicted'; readonly afterMs: number }
   /** The Pod terminates for so long. etcd runs until the end of the grace period. */
   | { readonly kind: 'stopsSlowly'; readonly ms: number };
 

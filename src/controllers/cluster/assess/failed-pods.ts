@@ -1,4 +1,4 @@
-// Members whose Pods keep ending before etcd runs in them, for example because the kubelet rejects them. Pure.
+// Members whose Pods keep ending, for example because the kubelet rejects or evicts them. Pure.
 // Danger avoided: the operator recreates such Pods in a hot loop, and each new Pod hides why the last one ended.
 import type { FailedPods, ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -14,6 +14,15 @@ export const repeatedFailureOf = ({ failedPods }: ObservedMember): FailedPods | 
 
 /** Whether a Pod has also failed after a back-off. */
 export const hasFailedAfterBackOff = ({ failedPods }: ObservedMember): boolean => (failedPods?.count ?? 0) > 2;
+
+/**
+ * Says so if the member's Pods keep ending soon after etcd has started. They get no back-off, because each one serves
+ * for a while. The kubelet can drop its reason if etcd exits cleanly.
+ */
+export function describeShortLivedPods({ shortLivedPods }: ObservedMember): string | undefined {
+  const { count = 0, message = '' } = { ...shortLivedPods };
+  return count > 1 ? `its Pods keep ending soon after their start${message && `: ${message}`}` : undefined;
+}
 
 export function isBackOffOver(o: Observed, m: ObservedMember): boolean {
   const { count = 0 } = m.failedPods ?? {};

@@ -8,7 +8,34 @@ import type { PodFacts } from '../observed/pod.ts';
 
 /** Adds what the last observation knew, and this observation did not read again. */
 export const withCarriedOverFacts = (m: ObservedMember, last: Observed | undefined): ObservedMember =>
-  withFailedPods(withFailedRestore(withFormerAddress(withDetails(m, last), last), last), last);
+  [withDetails, withFormerAddress, withFailedRestore, withFailedPods, withShortLivedPods].reduce(
+    (member, add) => add(member, last),
+    m,
+  );
+
+/** Counts the Pods that the kubelet ends soon after their start, until one stays or has another spec. */
+function withShortLivedPods(m: ObservedMember, last: Observed | undefined): ObservedMember {
+  const before = last?.members.find(({ name }) => name === m.name)?.shortLivedPods;
+  const shortLivedPods = m.pod === undefined ? before : shortLivedPodsUpTo(m.pod, before, last?.now ?? 0);
+  return shortLivedPods === undefined ? m : { ...m, shortLivedPods };
+}
+
+function shortLivedPodsUpTo(pod: PodFacts, before: FailedPods | undefined, now: number): FailedPods | undefined {
+  if (now - (pod.createdAt ?? 0) >= podStartTimeoutMs) return undefined;
+  const hasEnded = pod.finished && !pod.deleting && pod.containerID !== undefined;
+  return hasEnded ? counting(pod, before) : ofSameSpec(pod, before);
+}
+
+const ofSameSpec = ({ podHash, imageHash }: PodFacts, before: FailedPods | undefined): FailedPods | undefined =>
+  before?.podHash === podHash && before.imageHash === imageHash ? before : undefined;
+
+/** Adds an ended Pod to those with the same spec, once. */
+function counting(pod: PodFacts, before: FailedPods | undefined): FailedPods {
+  const { uid, podHash, imageHash, container } = pod;
+  const same = ofSameSpec(pod, before);
+  if (same?.lastUID === uid) return same;
+  return { podHash, imageHash, count: (same?.count ?? 0) + 1, lastUID: uid, message: container.message };
+}
 
 /** Counts the Pods that end before etcd runs in them, and carries that over to the next attempt. */
 function withFailedPods(m: ObservedMember, last: Observed | undefined): ObservedMember {
@@ -26,13 +53,9 @@ function predecessorOf({ name, pod }: ObservedMember, last: Observed | undefined
 
 /** Undefined if this Pod gets further than the failed ones, or has a problem of its own. */
 function failedPodsUpTo(pod: PodFacts, before: FailedPods | undefined, now: number): FailedPods | undefined {
-  const { uid, podHash, imageHash, container } = pod;
-  const same = before?.podHash === podHash && before.imageHash === imageHash ? before : undefined;
-  const { count = 0, lastUID } = { ...same };
-  if (lastUID === uid || isAboutToStart(pod, now)) return same;
-  return hasEndedBeforeStart(pod)
-    ? { podHash, imageHash, count: count + 1, lastUID: uid, message: container.message }
-    : undefined;
+  const same = ofSameSpec(pod, before);
+  if (same?.lastUID === pod.uid || isAboutToStart(pod, now)) return same;
+  return hasEndedBeforeStart(pod) ? counting(pod, same) : undefined;
 }
 
 const hasEndedBeforeStart = (pod: PodFacts): boolean => pod.finished && !pod.deleting && pod.containerID === undefined;

@@ -40,6 +40,8 @@ export interface ObservedMember {
   /** The last Pod that failed to restore data to the PVC, as an earlier observation saw it. */
   readonly failedRestore?: Pick<RestorePodFacts, 'podHash' | 'message' | 'reason'>;
   readonly failedPods?: FailedPods;
+  /** Pods that ran etcd, and ended within minutes although nobody deleted them. */
+  readonly shortLivedPods?: FailedPods;
   readonly ticket?: TicketFacts;
   readonly service?: ServiceFacts;
   /** The Service was deleted: the address that it had at the last observation. */

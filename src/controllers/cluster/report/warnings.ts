@@ -26,7 +26,7 @@ import { degradedMemberWarnings, slowClusterWarning } from '../rules/degraded/de
 import { addressWarnings } from '../rules/network/addresses.report.ts';
 import { policyWarnings } from '../rules/network/network-policy.ts';
 import { proxyWarning } from '../rules/network/proxy.report.ts';
-import { crashWarning } from '../rules/outages/crashes.report.ts';
+import { crashWarning, shortLivedPodsWarning } from '../rules/outages/crashes.report.ts';
 import {
   backupVolumeWarning,
   startedEmptyWarning,
@@ -50,6 +50,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   slowClusterWarning,
   uncheckedMemberWarning,
   crashWarning,
+  shortLivedPodsWarning,
   caRotationWarning,
   suppliedCAWarning,
   unmovedServiceWarnings,

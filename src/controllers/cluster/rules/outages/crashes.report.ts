@@ -1,11 +1,14 @@
 // The warning about members that crash. Between two crashes they are healthy, and nothing else shows them. Pure.
 import { isForLackOfSpace, type Crash } from '../../assess/diagnosis/crash.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
+import { describeShortLivedPods } from '../../assess/failed-pods.ts';
 import { isFormerMember } from '../../assess/identity.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { kubectl } from '../shared/commands.ts';
 import type { Warning } from '../shared/warning.ts';
 import { explainCrashes } from './crashes.ts';
+import { withFullStop } from '../../../../values/sentence.ts';
 import { timeSince } from '../../../../values/time.ts';
 
 const warningMs = 3_600_000;
@@ -17,6 +20,17 @@ export function crashWarning(o: Observed): Warning | undefined {
   );
   const crashes = explainCrashes(o, members);
   return crashes && { reason: 'MemberCrashed', message: crashes.cause, action: crashes.action };
+}
+
+/** Each Pod is new, so none has a crash to show. Only the events of the earlier ones have the cause. */
+export function shortLivedPodsWarning(o: Observed): Warning | undefined {
+  const m = o.members.find((each) => describeShortLivedPods(each) !== undefined);
+  if (m === undefined) return undefined;
+  return {
+    reason: 'MemberCrashed',
+    message: withFullStop(`${m.name} is often down: ${describeShortLivedPods(m) ?? ''}`),
+    action: `Fix what ${kubectl(o, `events --for pod/${m.name}`)} names, such as a limit in \`spec.resources\`.`,
+  };
 }
 
 /**

@@ -6,7 +6,7 @@ import { crashesOnSpec } from '../../assess/diagnosis/change.ts';
 import { isRoutable } from '../../assess/diagnosis/clients.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { detailedMemberProblem } from '../../assess/diagnosis/messages.ts';
-import { hasFailedAfterBackOff } from '../../assess/failed-pods.ts';
+import { describeShortLivedPods, hasFailedAfterBackOff } from '../../assess/failed-pods.ts';
 import { hasStarted, isNewMember, latchedClusterID } from '../../assess/identity.ts';
 import { isAlarmRaised } from '../../assess/integrity/alarms.ts';
 import { isStartAwaited } from '../../assess/integrity/starts.ts';
@@ -67,13 +67,15 @@ function failedBesideQuorum(o: Observed, behind: readonly ObservedMember[]): rea
   const isHeldBack = isProven && behind.length > 0 && !mayRestartNow(o);
   const voters = updated
     .filter((m) => isVoter(m) && (!isHeldBack || isWaiting(o, m)))
-    .filter((m) => isStartOverdue(o, m) || hasFailedAtOnce(o, m, behind));
+    .filter((m) => isStartOverdue(o, m) || hasFailedAtOnce(o, m, behind) || keepsEnding(m));
   if (voters.length > 0 || isProven) return voters;
   return updated.filter((m) => isJoining(o, m) && isStartOverdue(o, m));
 }
 
+const keepsEnding = (m: ObservedMember): boolean => describeShortLivedPods(m) !== undefined;
+
 const isWaiting = (o: Observed, m: ObservedMember): boolean =>
-  diagnose(o, m).server.state === 'waiting' && !hasFailedAfterBackOff(m);
+  diagnose(o, m).server.state === 'waiting' && !hasFailedAfterBackOff(m) && !keepsEnding(m);
 
 /** An exit, or a refusal by the kubelet, needs no long wait. */
 function hasFailedAtOnce(o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): boolean {
@@ -91,7 +93,7 @@ function isJoining(o: Observed, m: ObservedMember): boolean {
 /** A member cannot serve without the others, so its time counts only when none of them is still on its way. */
 function failedWithoutQuorum(o: Observed): readonly ObservedMember[] {
   const rest = votersOrFirstMembers(o).filter((m) => !isRoutable(diagnose(o, m).clients));
-  return rest.every((m) => isStartOverdue(o, m)) ? rest.filter((m) => !isOutdated(o, m)) : [];
+  return rest.every((m) => isStartOverdue(o, m) || keepsEnding(m)) ? rest.filter((m) => !isOutdated(o, m)) : [];
 }
 
 function adviceOf(o: Observed, failed: readonly ObservedMember[], behind: readonly ObservedMember[]) {
@@ -107,7 +109,7 @@ function adviceOf(o: Observed, failed: readonly ObservedMember[], behind: readon
 
 /** If another member serves with the same spec, that is only one of the possible causes. */
 function otherCauseAdvice(o: Observed, [m]: readonly ObservedMember[]): string | undefined {
-  if (m === undefined || !isSpecProven(o)) return undefined;
+  if (m === undefined || !isSpecProven(o) || keepsEnding(m)) return undefined;
   if (diagnose(o, m).change.spec === 'blamed' || describeVersionMismatch(o, m) !== undefined) return undefined;
   return `Read ${kubectl(o, `describe pod ${m.name}`)}. If the change is the cause, fix or revert ${formatChangedFields(o)}.`;
 }
@@ -150,8 +152,8 @@ export function formatUnreadyMembers(o: Observed, members: readonly ObservedMemb
 }
 
 function describeUnreadiness(o: Observed, m: ObservedMember): string {
-  const wrongVersion = describeVersionMismatch(o, m);
-  if (wrongVersion !== undefined || !isHealthy(m)) return wrongVersion ?? detailedMemberProblem(o, m);
+  const lasting = describeVersionMismatch(o, m) ?? describeShortLivedPods(m);
+  if (lasting !== undefined || !isHealthy(m)) return lasting ?? detailedMemberProblem(o, m);
   if (m.pod?.changing === true) return 'it is about to restart';
   if (isStartAwaited(o, m)) return 'its data is not compared yet';
   return describeUnprovenSidecar(o, m) ?? describeHoldback(o, m) ?? 'it is not ready yet';

@@ -1,4 +1,4 @@
-// The kubelet rejects each Pod of a member: the status names its reason, and the operator retries with back-off.
+// The kubelet rejects each Pod of a member, or soon evicts it: the status says so, and a correction arrives.
 import { expect, test } from '@jest/globals';
 import { podKind, type Pod } from '../../../../../../src/kube/objects.ts';
 import { createCluster, editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';
@@ -110,6 +110,39 @@ test('a cluster that is created with such a spec names the reason, and gets the 
   await editSpec(env, { pod: { env: null } });
   await untilSettled(env, operator);
   await expectCompleteCluster(env, 3);
+});
+
+test('Pods that are evicted soon after their start stall the rollout, until the revert', async () => {
+  const { env, operator, runFor } = await settled({ size: 3 });
+  env.kubelet.faultOf = (pod) => (isWrong(pod) ? { kind: 'evicted', afterMs: 8_000 } : undefined);
+  await editSpec(env, wrong);
+  const plans = (await runFor(120)).map((status) => status?.plan);
+  expect(plans).toContainEqual(
+    expect.objectContaining({
+      kind: 'Stalled',
+      reason: 'RolloutStalled',
+      action: expect.stringContaining('revert `spec.pod`'),
+    }),
+  );
+  expect(await listAll(env, podKind).then((pods) => pods.filter(isWrong).length)).toBeLessThan(3);
+  await editSpec(env, { pod: { env: null } });
+  await runFor(60);
+  await untilSettled(env, operator);
+  expect(JSON.stringify((await env.cluster()).status?.plan)).not.toContain('MemberCrashed');
+  await expectCompleteCluster(env, 3);
+});
+
+test('without an edit, such evictions have a warning, until a Pod has stayed for five minutes', async () => {
+  const { env, operator, runFor } = await settled({ size: 3 });
+  const { name = '' } = (await listAll(env, podKind))[0]?.metadata ?? {};
+  env.kubelet.faultOf = ({ metadata }) => (metadata?.name === name ? { kind: 'evicted', afterMs: 20_000 } : undefined);
+  await runFor(60);
+  env.kubelet.faultOf = ({ status }) => (status?.phase === 'Succeeded' ? { kind: 'evicted', afterMs: 0 } : undefined);
+  await runFor(20);
+  await untilSettled(env, operator);
+  const warning = { reason: 'MemberCrashed', action: expect.stringContaining(`events --for pod/${name}`) };
+  expect((await env.cluster()).status?.plan?.also).toContainEqual(expect.objectContaining(warning));
+  expect(JSON.stringify((await runFor(320)).at(-1)?.plan)).not.toContain('MemberCrashed');
 });
 
 async function afterDeletedPod(rejections: number) {
