@@ -96,7 +96,9 @@ export class LoopVolume {
   destroy(): Promise<void> {
     return this.inTurn(async () => {
       this.faults.clear();
-      await exec('umount', ['--lazy', this.mountPoint]);
+      // A remount that timed out, as behind a stalled fsync, has left the volume unmounted.
+      const isMounted = readMounts().some(({ target }) => target === this.mountPoint);
+      if (isMounted) await exec('umount', ['--lazy', this.mountPoint]);
       await rmdir(this.mountPoint);
       await rm(this.image);
     });
