@@ -43,7 +43,7 @@ export const warningReasons = {
     'Fix what `status.plan` names. The operator compares the data as soon as etcd accepts it.',
   ),
   MemberCrashed: warning(
-    'etcd is in a crash loop on a member, or its Pods keep ending soon after their start. Or in the last hour it was OOM-killed, or has crashed after a restart.',
+    'etcd is in a crash loop on a member, or its Pods keep ending. Or in the last hour it was OOM-killed, or has crashed after a restart.',
     'After an OOM kill, raise the memory in `spec.resources`, and look for large or busy keys with `kubectl etcdc usage NAME`. If the database is small, look for clients that leak watches or read many keys at once. For Pods that keep ending, read their events. Otherwise read the log of the previous container.',
   ),
   QuorumDependsOnNode: warning(
