@@ -55,16 +55,14 @@ function reconcilePodMetadata(o: Observed) {
 function podMetadataSteps(o: Observed, m: ObservedMember, fields: UserFields): MetadataStep[] {
   const { name, pod } = m;
   if (pod === undefined) return [];
-  const target = { on: 'Pod', name, live: pod, fields, own: lostLabels(o, name, pod) } as const;
-  const hash = metadataHashOf(fields);
   const fails = isUnservedOrPending(o, m);
-  const isChanged = hash !== pod.metadataHash && applyMetadataSteps({ ...target, own: {} }).length > 0;
+  const isChanged = !hasMetadata(pod, fields) && metadataHashOf(fields) !== pod.metadataHash;
   const notes = {
     ...(pod.metadataChangedAt !== undefined && !fails && { [annotations.metadataChangedAt]: undefined }),
-    ...(isChanged && { [annotations.metadataHash]: hash }),
+    ...(isChanged && { [annotations.metadataHash]: metadataHashOf(fields) }),
     ...(isChanged && fails && { [annotations.metadataChangedAt]: String(o.now) }),
   };
-  return applyMetadataSteps({ ...target, notes });
+  return applyMetadataSteps({ on: 'Pod', name, live: pod, fields, own: lostLabels(o, name, pod), notes });
 }
 
 /** The operator's own labels for an object that has lost one of them; otherwise none. */
@@ -112,8 +110,8 @@ interface LiveMetadata extends LabelsAndAnnotations {
 
 function applyMetadataSteps({ on, name, live, fields, own = {}, notes = {} }: MetadataTarget): MetadataStep[] {
   if (live === undefined || live.deleting === true) return [];
+  if (hasMetadata(live, fields) && Object.keys({ ...own, ...notes }).length === 0) return [];
   const wanted = { ...fields.annotations, ...fieldNamesAnnotation(fields) };
-  if (hasMetadata(live, fields.labels, wanted) && Object.keys({ ...own, ...notes }).length === 0) return [];
   const metadata = { labels: { ...fields.labels, ...own }, annotations: { ...wanted, ...withoutUndefined(notes) } };
   const removed = removedFields(live.annotations?.[annotations.given], fields);
   const ended = Object.keys(notes).filter((note) => notes[note] === undefined);
@@ -121,10 +119,10 @@ function applyMetadataSteps({ on, name, live, fields, own = {}, notes = {} }: Me
   return [{ kind: 'ApplyMetadata', on, name, uid: live.uid, metadata, without }];
 }
 
-const hasMetadata = ({ labels = {}, annotations: notes = {} }: LiveMetadata, wantedLabels: Entries, wanted: Entries) =>
-  notes[annotations.given] === wanted[annotations.given] &&
-  containsAllEntries(labels, wantedLabels) &&
-  containsAllEntries(notes, wanted);
+const hasMetadata = ({ labels = {}, annotations: notes = {} }: LiveMetadata, fields: UserFields): boolean =>
+  notes[annotations.given] === fieldNamesAnnotation(fields)[annotations.given] &&
+  containsAllEntries(labels, fields.labels) &&
+  containsAllEntries(notes, fields.annotations);
 
 const containsAllEntries = (live: Entries, wanted: Entries): boolean =>
   Object.entries(wanted).every(([name, value]) => live[name] === value);
