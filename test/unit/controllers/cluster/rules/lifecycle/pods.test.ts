@@ -99,6 +99,11 @@ testRuleTable(podsRule, {
     expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
     commands: [],
   },
+  'nor when that has become a stall': {
+    given: observed(members(keptByFinalizer('a', 300_000, false), member('b', voter())), nodeIs('a')),
+    expected: { kind: 'stalled', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: ['kubectl -n prod describe pod shop-aaaaa'],
+  },
   'a finalizer is named also if the operator cannot read Nodes': {
     given: observed(members(keptByFinalizer('a', 300_000), member('b', voter()))),
     expected: { kind: 'stalled', reason: 'WaitingForDeletedPods', holds: [] },
