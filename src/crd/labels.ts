@@ -117,6 +117,8 @@ export const annotations = {
   storageHash: `${group}/storage-hash`,
   /** On a PVC: the StorageClass that the spec asked for. Admission can give it another one. */
   requestedClass: `${group}/requested-class`,
+  /** On a PVC that a shrink has created: the generation of the spec. Admission can give it a larger size. */
+  shrinkGeneration: `${group}/shrink-generation`,
   /** On a PVC: the UID of the first EtcdCluster that had this data, if another one has adopted it. */
   originalUID: `${group}/original-uid`,
   /** On a PVC: the size that automatic growth has chosen. */

@@ -24,6 +24,8 @@ export interface ClaimInput {
   readonly grownSize?: string | undefined;
   /** Noted for the next adoption. */
   readonly originalUID?: string | undefined;
+  /** Noted, so that a shrink does not replace its own members. */
+  readonly shrinkGeneration?: number | undefined;
 }
 
 /** Builds the PVC of a member. It has no owner, so garbage collection never deletes data. */
@@ -35,6 +37,7 @@ export function desiredClaim({
   tls = noTLS,
   grownSize,
   originalUID,
+  shrinkGeneration,
 }: ClaimInput): Claim {
   const { size, storageClassName } = spec.storage;
   const given = userFieldsOfClaim(spec);
@@ -51,10 +54,13 @@ export function desiredClaim({
         [annotations.version]: version,
         ...(tls.peer === 'Off' ? {} : { [annotations.peerTLS]: tls.peer }),
         ...(tls.client === 'Off' ? {} : { [annotations.clientTLS]: tls.client }),
-        ...(grownSize === undefined ? {} : { [annotations.grownSize]: grownSize }),
-        ...(originalUID === undefined ? {} : { [annotations.originalUID]: originalUID }),
         [annotations.storageHash]: storageHash(spec),
-        ...withoutUndefined({ [annotations.requestedClass]: storageClassName }),
+        ...withoutUndefined({
+          [annotations.grownSize]: grownSize,
+          [annotations.originalUID]: originalUID,
+          [annotations.requestedClass]: storageClassName,
+          [annotations.shrinkGeneration]: shrinkGeneration?.toString(),
+        }),
       },
     },
     spec: {

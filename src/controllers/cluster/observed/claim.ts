@@ -25,6 +25,8 @@ export interface ClaimFacts {
   readonly storageHash?: string;
   /** Absent also if the spec named no class. */
   readonly requestedClass?: string;
+  /** Of the spec whose shrink has created the PVC. */
+  readonly shrinkGeneration?: string;
   /** In bytes. */
   readonly requested?: number;
   /** In bytes, after the file system has grown too. Absent before the PVC is bound. */
@@ -74,17 +76,20 @@ const restoreClaimFacts = (claim: Claim): Pick<ClaimFacts, 'createdAt'> =>
   latchOf(claim).restored === undefined ? {} : { createdAt: parseTimeMs(claim.metadata?.creationTimestamp ?? '') };
 
 /** The StorageClass of a PVC, its requested and actual size, and the state of its expansion. */
-const sizeFacts = (
-  claim: Claim,
-): Pick<ClaimFacts, 'storageClassName' | 'storageHash' | 'requestedClass' | 'requested' | 'capacity' | 'growth'> =>
+const sizeFacts = (claim: Claim): Partial<ClaimFacts> =>
   withoutUndefined({
     storageClassName: claim.spec?.storageClassName,
-    storageHash: claim.metadata?.annotations?.[annotations.storageHash],
-    requestedClass: claim.metadata?.annotations?.[annotations.requestedClass],
+    ...creationNotes(claim.metadata?.annotations),
     requested: storageBytes(claim.spec?.resources?.requests),
     capacity: storageBytes(claim.status?.capacity),
     growth: volumeExpansionFacts(claim),
   });
+
+const creationNotes = (notes: Readonly<Record<string, string>> = {}) => ({
+  storageHash: notes[annotations.storageHash],
+  requestedClass: notes[annotations.requestedClass],
+  shrinkGeneration: notes[annotations.shrinkGeneration],
+});
 
 /** The `storage` quantity in the requests or the capacity of a PVC, in bytes. */
 const storageBytes = (amounts: Readonly<Record<string, string>> | undefined): number | undefined =>

@@ -34,7 +34,7 @@ import {
   leftoverWarning,
 } from '../rules/recovery/disaster-recovery.report.ts';
 import type { Warning } from '../rules/shared/warning.ts';
-import { overriddenClassWarning } from '../rules/storage/class.report.ts';
+import { overriddenVolumeWarning } from '../rules/storage/overridden.report.ts';
 import { growthWarning, quotaWarning, smallVolumeWarning, walWarning } from '../rules/storage/growth.report.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
@@ -57,7 +57,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   formerTenantsWarning,
   growthWarning,
   quotaWarning,
-  overriddenClassWarning,
+  overriddenVolumeWarning,
   policyWarnings,
   grantWarnings,
   unusablePasswordWarnings,

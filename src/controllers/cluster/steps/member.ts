@@ -10,7 +10,7 @@ import { mediumOfNewMembers } from '../assess/medium.ts';
 import { memberNamed } from '../assess/members.ts';
 import { blockedPatchOf, needsNewPod } from '../assess/outdated.ts';
 import { withSpecOf } from '../assess/rollout/trial.ts';
-import { withStorageOf } from '../assess/storage/shrink.ts';
+import { shrinkingFrom, withStorageOf } from '../assess/storage/shrink.ts';
 import { nextSize, specForMember } from '../assess/storage/volumes.ts';
 import { nextTLS, podTLS, targetTLS, tlsOfNewMember } from '../assess/tls/tls.ts';
 import { desiredClaim } from '../desired/claim.ts';
@@ -163,8 +163,12 @@ const newServiceSteps = (o: Observed, member: string): Step[] =>
 
 function newClaim(o: Observed, { member, version }: NewMemberClaim, tls: MemberTLS): Claim {
   const sized = withStorageOf(o);
-  const inherited = { grownSize: grownSizeOf(sized), originalUID: originalUIDOf(o) };
-  return desiredClaim({ cluster: clusterName(o), spec: sized.cluster.spec, member, version, tls, ...inherited });
+  const notes = {
+    grownSize: grownSizeOf(sized),
+    originalUID: originalUIDOf(o),
+    shrinkGeneration: shrinkingFrom(sized) && o.cluster.metadata?.generation,
+  };
+  return desiredClaim({ cluster: clusterName(o), spec: sized.cluster.spec, member, version, tls, ...notes });
 }
 
 /**

@@ -27,7 +27,14 @@ export function shrinkingFrom(o: ShrinkInputs): RecordedStorage | undefined {
 
 /** Whether the member has a volume from before the shrink. By its request: a provisioner can give more than that. */
 export const isOversized = (o: ShrinkInputs, m: ObservedMember | undefined): boolean =>
-  shrinkingFrom(o) !== undefined && (m?.claim?.requested ?? 0) > bytesOf(o.cluster.spec.storage.size);
+  shrinkingFrom(o) !== undefined && requestsMore(o, m) && !isSizeOverridden(o, m);
+
+/** Whether the shrink has created the PVC, and admission has raised its size. So it would that of a replacement. */
+export const isSizeOverridden = (o: ShrinkInputs, m: ObservedMember | undefined): boolean =>
+  m?.claim?.shrinkGeneration === String(o.cluster.metadata?.generation) && requestsMore(o, m);
+
+const requestsMore = ({ cluster }: ShrinkInputs, m: ObservedMember | undefined): boolean =>
+  (m?.claim?.requested ?? 0) > bytesOf(cluster.spec.storage.size);
 
 /** The size of the largest database file. While no member answers, the status has it. */
 const databaseBytes = (o: ShrinkInputs): number => largestDatabaseBytes(o) || bytesOf(o.cluster.status?.dbSize);
