@@ -10,9 +10,13 @@ import { callAPI, putAs, startProgram, untilShown, type LoggingApplication } fro
 
 /**
  * The `unshare` command prefix that runs Patroni as `nobody` in new Linux namespaces: PostgreSQL refuses to run as
- * root, and would outlive Patroni.
+ * root, and would outlive Patroni. The user namespace comes last. Linux lets it mount no /proc where a part of that is
+ * covered, as /proc/sys is in the local cluster.
  */
-const unshareCommand = 'unshare --map-user=nobody --ipc --pid --kill-child --mount-proc --propagation=slave'.split(' ');
+const unshareCommand = [
+  ...'unshare --ipc --pid --kill-child --mount-proc --propagation=slave'.split(' '),
+  ...'unshare --map-user=nobody'.split(' '),
+];
 
 /**
  * Starts a real Patroni with one PostgreSQL against the test etcd. `checkout` is a source folder to use instead of
