@@ -286,7 +286,7 @@ test/unit/controllers/cluster/loop/recovery/restore-settings.test.ts:
   - a restore in place stops no serving member while a container of a new one cannot be created
   - a restore in place stops no serving member while a certificate has expired
   - a restore in place stops no serving member while no scheduler looks at the Pod of a joining member
-  - a restore in place does not become final while Kubernetes refuses to delete the old Pods
+  - a restore in place does not become final while Kubernetes refuses a write that stops an old member
   - a corrected spec reaches a first member of a restore that does not come to serve
 test/unit/controllers/cluster/loop/recovery/restore-preflight.test.ts:
   - a restore in place stops no serving member while the container runtime refuses a new etcd container

@@ -193,11 +193,16 @@ class Client implements Kube {
     return this.#write('create', kind, objectNameOf(object), { method: 'POST', path, body });
   }
 
-  async apply<T extends KubeObject>(kind: Kind<T>, object: T, subresource?: Subresource): Promise<T> {
+  async apply<T extends KubeObject>(
+    kind: Kind<T>,
+    object: T & Pick<Patch, 'dryRun'>,
+    subresource?: Subresource,
+  ): Promise<T> {
     const at = objectNameOf(object);
-    const path = objectPath(kind, at, { fieldManager: this.#fieldManager, force: true }, subresource);
+    const query = { fieldManager: this.#fieldManager, force: true, dryRun: object.dryRun && 'All' };
+    const path = objectPath(kind, at, query, subresource);
     const contentType = 'application/apply-patch+yaml';
-    const body = withTypeMeta(kind, object);
+    const body = { ...withTypeMeta(kind, object), dryRun: undefined };
     return this.#write('apply', kind, at, { method: 'PATCH', path, body, contentType });
   }
 

@@ -105,7 +105,7 @@ export interface Kube {
    * object. The status subresource checks `metadata.resourceVersion` instead. Fields of an earlier apply that are
    * missing now are removed.
    */
-  apply<T extends KubeObject>(kind: Kind<T>, object: T, subresource?: Subresource): Promise<T>;
+  apply<T extends KubeObject>(kind: Kind<T>, object: T & Pick<Patch, 'dryRun'>, subresource?: Subresource): Promise<T>;
   /** JSON merge patch. `metadata.uid` and `metadata.resourceVersion` in the patch are preconditions. */
   patch<T extends KubeObject>(kind: Kind<T>, at: Name, patch: Patch, subresource?: Subresource): Promise<T>;
   /** Deletes the object with exactly this UID, never by force. Fails with NotFound if the object does not exist. */

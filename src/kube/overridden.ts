@@ -35,7 +35,8 @@ export function reportingOverrides(kube: Kube, report: (found: Overridden) => vo
     evict: (...call) => kube.evict(...call),
     apply(kind, object, subresource) {
       const write = () => kube.apply(kind, object, subresource);
-      return subresource === undefined ? compared(kind, { name: '', ...object.metadata }, object, write) : write();
+      const isCompared = subresource === undefined && object.dryRun !== true;
+      return isCompared ? compared(kind, { name: '', ...object.metadata }, object, write) : write();
     },
     patch(kind, at, patch, subresource) {
       const write = () => kube.patch(kind, at, patch, subresource);

@@ -199,7 +199,7 @@ const memberStepEffects: {
   // The simulated budgets do not count Pods.
   CountDisruption: () => ({}),
   DryRunPod: () => ({}),
-  DryRunDeletion: () => ({}),
+  DryRun: () => ({}),
   DryRunEviction: () => ({}),
   EvictPod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
   ChangeImage: ({ image }, m, w) =>

@@ -276,10 +276,10 @@ function clientForManager(server: FakeServer, manager: string, pass: CallInterce
     },
     create: async (kind, object, how) =>
       deepFreeze(through(call('create', kind, whole(object)), () => server.create(kind, object, how))),
-    apply: async (kind, object, subresource) =>
+    apply: async (kind, { dryRun, ...object }, subresource) =>
       deepFreeze(
         through(call('apply', kind, whole(object), subresource), () =>
-          server.apply(kind, object, manager, subresource),
+          server.apply(kind, object, manager, subresource, { dryRun }),
         ),
       ),
     patch: async (kind, at, patch, subresource) =>

@@ -61,7 +61,7 @@ export interface Latch {
   readonly grownSize?: string;
   /** `pending`: the volume gets the data of a snapshot, and no member starts there before that. */
   readonly restored?: { readonly state: 'pending' } | { readonly state: 'done'; readonly manifest: string };
-  /** On the PVC of a restore in place: dry runs have shown that the Pods of the old members can be deleted. */
+  /** On the PVC of a restore in place: dry runs have shown that the old members can be stopped. */
   readonly deletionChecked?: 'Yes';
   /** The result of a point-in-time restore, or of the restore of a plain file. */
   readonly reached?: ReachedStatus;

@@ -28,7 +28,7 @@ import { deleteClaim, latchStep } from './claim.ts';
 import { applyMemberService, deleteService } from './objects.ts';
 import { deleteRestorePod } from './other-pods.ts';
 import { deletePod } from './pod.ts';
-import type { Step } from './step.ts';
+import type { MemberObjectStep, Step } from './step.ts';
 import { deleteTicket, renewTicket } from './ticket.ts';
 
 /** Name, etcd version and role label of a member Pod to create. */
@@ -207,7 +207,7 @@ export const removedMemberSteps = (m: ObservedMember): Step[] => [
 ];
 
 /** The steps that delete all objects of a member that never had data. Kubernetes deletes the PVC after the Pod. */
-export const deleteMemberSteps = (m: ObservedMember): Step[] => [
+export const deleteMemberSteps = (m: ObservedMember): MemberObjectStep[] => [
   ...deletePod(m),
   ...deleteRestorePod(m),
   ...deleteTicket(m),

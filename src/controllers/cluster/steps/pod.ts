@@ -42,8 +42,6 @@ export type PodStep =
    */
   | { readonly kind: 'DryRunPod'; readonly member: string; readonly pod: Pod; readonly isStrict?: true }
   | { readonly kind: 'DeletePod'; readonly member: string; readonly uid: string }
-  /** Fails if Kubernetes would refuse the deletion. */
-  | { readonly kind: 'DryRunDeletion'; readonly member: string; readonly uid: string }
   /** For a member that works: the PodDisruptionBudget decides. */
   | { readonly kind: 'EvictPod'; readonly member: string; readonly uid: string }
   /** Fails if Kubernetes would refuse the eviction. */
@@ -83,10 +81,6 @@ export const podSteps: StepDefinitions<PodStep> = {
     isFinal: () => true,
     execute: ({ kube }, o, { member, uid }) => kube.delete(podKind, namespacedName(o, member), uid),
     describe: ({ uid }) => `deletes the Pod with UID ${uid}`,
-  },
-  DryRunDeletion: {
-    execute: ({ kube }, o, { member, uid }) => kube.delete(podKind, namespacedName(o, member), uid, { dryRun: true }),
-    describe: () => 'deletes the Pod as a dry run',
   },
   EvictPod: {
     execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid),

@@ -8,6 +8,7 @@ import { checkSteps, type CheckStep } from './check.ts';
 import { claimSteps, latchSteps, type ClaimStep, type LatchStep } from './claim.ts';
 import { clusterSteps, type ClusterStep } from './cluster.ts';
 import type { StepClients, StepDefinitions } from './definition.ts';
+import { asDryRun } from './dry-run.ts';
 import { membershipSteps, spaceSteps, type MembershipStep, type SpaceStep } from './etcd.ts';
 import { networkPolicySteps, type NetworkPolicyStep } from './network-policy.ts';
 import {
@@ -27,6 +28,16 @@ import { standbySteps, type StandbyStep } from './standby/standby.ts';
 import { switchSteps, type SwitchStep } from './standby/switch.ts';
 import { ticketSteps, type TicketStep } from './ticket.ts';
 
+/** A step on an object of a member. These write only to Kubernetes. */
+export type MemberObjectStep = ClaimStep | LatchStep | PodStep | RestorePodStep | ServiceStep | TicketStep;
+
+/** Fails if Kubernetes would refuse the step, and changes nothing. */
+interface DryRunStep {
+  readonly kind: 'DryRun';
+  readonly member: string;
+  readonly step: MemberObjectStep;
+}
+
 /** One external write to Kubernetes, etcd or the feeder, as plain data. */
 export type Step = Pick<MemberPodRef, 'restarts'> &
   (
@@ -35,6 +46,7 @@ export type Step = Pick<MemberPodRef, 'restarts'> &
     | CheckStep
     | ClaimStep
     | ClusterStep
+    | DryRunStep
     | GrantStep
     | ImagePodStep
     | LatchStep
@@ -76,6 +88,10 @@ const stepDefinitions: StepDefinitions<Step> = {
   ...standbySteps,
   ...switchSteps,
   ...ticketSteps,
+  DryRun: {
+    execute: (clients, o, { step }) => executeStep({ ...clients, kube: asDryRun(clients.kube) }, o, step),
+    describe: ({ step }) => `as a dry run, ${describeStep(step)}`,
+  },
 };
 
 /** Performs the external write of one planned step: to Kubernetes, etcd or the feeder. */

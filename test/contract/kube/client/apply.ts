@@ -36,6 +36,14 @@ export function applyCases(tools: Tools): void {
       await expect(applied).rejects.toMatchObject({ code: 'Conflict' });
     });
 
+    test('as a dry run changes nothing', async () => {
+      const map = await tools.makeMap();
+      const metadata = { ...identity(map), uid: uidOf(map) };
+      const tried = await tools.kube.apply(configMapKind, { dryRun: true, metadata, data: { a: '2' } });
+      expect(tried.data).toEqual({ a: '2' });
+      expect(await tools.kube.get(configMapKind, identity(map))).toEqual(map);
+    });
+
     test('removes what an earlier apply set and this one leaves out, and nothing else', async () => {
       const at = tools.fresh('map');
       const uid = uidOf(await tools.kube.apply(configMapKind, { metadata: at, data: { a: '1', b: '1' } }));

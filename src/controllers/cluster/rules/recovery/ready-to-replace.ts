@@ -25,6 +25,7 @@ import { isPreflightPending } from './preflight.ts';
 import { preparationOf, type Preparation, firstPodRefusal, isRoomNeeded, prepareFirstPodStep } from './prepared.ts';
 import { versionOfData } from './recovery-version.ts';
 import { waitForCertificates, waitForData, type RestoreContext } from './restore.ts';
+import { stopMemberSteps } from './stop-member.ts';
 
 /** Undefined when nothing that the operator can see speaks against the start of the new members. */
 export function waitUntilMembersCanStart(
@@ -42,20 +43,23 @@ export function waitUntilMembersCanStart(
     waitForFirstPod(o, context) ??
     waitForScheduler(o, context) ??
     waitForPreflight(o, context) ??
-    checkOldPodsCanStop(o, successor)
+    checkOldMembersCanStop(o, successor)
   );
 }
 
 /**
- * Checks once, with dry runs, that Kubernetes lets the operator delete the Pods of the old members. Otherwise they would
- * go on accepting writes after the restore has become final.
+ * Checks once, with dry runs, that Kubernetes accepts each write that stops the old members. Otherwise they would go on
+ * accepting writes after the restore has become final.
  */
-function checkOldPodsCanStop(o: Observed, successor: ObservedMember): Act | undefined {
+function checkOldMembersCanStop(o: Observed, successor: ObservedMember): Act | undefined {
   if (!o.membership.known || successor.latch.deletionChecked !== undefined) return undefined;
-  const dryRuns = o.members.flatMap(({ name, pod }): Step[] =>
-    pod?.deleting === false ? [{ kind: 'DryRunDeletion', member: name, uid: pod.uid }] : [],
+  // A member in memory ends also without its note.
+  const dryRuns = o.members.flatMap((m) =>
+    stopMemberSteps(o, m)
+      .filter((step) => step.kind !== 'Latch' || step.on !== 'Pod')
+      .map((step): Step => ({ kind: 'DryRun', member: m.name, step })),
   );
-  const message = 'The data is complete. The operator checks that it can delete the Pods of the old members.';
+  const message = 'The data is complete. The operator checks that it can stop the old members.';
   const steps = [...dryRuns, ...latchStep(successor, { deletionChecked: 'Yes' })];
   return withLowPriority(actIfAny('RestoringSnapshot', message, steps));
 }

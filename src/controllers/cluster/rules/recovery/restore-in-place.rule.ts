@@ -10,25 +10,18 @@ import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import { deepEqual } from '../../../../values/deep-equal.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { dataLossReason } from '../../assess/data.ts';
-import { diagnose } from '../../assess/diagnosis/diagnose.ts';
-import { clusterName, isFormerMember, isRecovering, wasKnown } from '../../assess/identity.ts';
+import { clusterName, isRecovering } from '../../assess/identity.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import { memberLabels } from '../../desired/names.ts';
-import { noLogEntry, isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { stoppingReason } from '../../observed/pod.ts';
 import { restoreResultOf } from '../../observed/restore/reached.ts';
-import { deleteClaim, latchStep } from '../../steps/claim.ts';
+import { deleteClaim } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
-import { unusedMemberNames, createDetachedClaimStep, deleteMemberSteps } from '../../steps/member.ts';
-import { deleteService } from '../../steps/objects.ts';
+import { unusedMemberNames, createDetachedClaimStep } from '../../steps/member.ts';
 import { deleteRestorePod } from '../../steps/other-pods.ts';
-import { closeGate, deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
-import { deleteTicket } from '../../steps/ticket.ts';
 import { bootstrapSettingsOf, type BootstrapSettings } from '../membership/new-members.ts';
 import { isSnapshotRecoveryDue, lastResortSnapshot } from '../outages/quorum-loss.ts';
 import { possiblyRuns } from '../outages/survivors.ts';
@@ -60,6 +53,7 @@ import {
   waitForRestorePrerequisites,
   type RestoreContext,
 } from './restore.ts';
+import { stopMemberSteps } from './stop-member.ts';
 
 export const restoreInPlaceRule: Rule = {
   name: 'restore-in-place',
@@ -304,33 +298,6 @@ const shutdownMessagesFor = (
         message: `Clients cannot use the cluster: the operator stops what is left of the old members. Data is left on ${formatShortList(record.survivors)}.`,
         next: 'A new etcd cluster then starts with the data that is left. The old PVCs stay.',
       };
-
-/**
- * The steps that mark an old member's PVC as superseded, and delete its other objects. Without the note, the PVC could
- * become part of a cluster again.
- */
-function stopMemberSteps(o: Observed, m: ObservedMember): Step[] {
-  if (isUnusedReplacement(m)) return deleteMemberSteps(m);
-  const isNoted = m.claim === undefined || isQuarantined(m.latch);
-  // Only the Pod shows that a disk is empty, so this is the last chance to note it. The data of a member that was
-  // removed earlier can be of any age.
-  const isUsable =
-    dataLossReason(o, m) === undefined && diagnose(o, m).disk.damagedFile !== 'Database' && !isFormerMember(o, m);
-  const empty = isUsable ? {} : { lastEntry: noLogEntry };
-  const noted = isNoted ? [] : latchStep(m, { removed: 'Superseded', ...empty });
-  return [...noted, ...leaveClientService(o, m), ...deletePod(m), ...deleteTicket(m), ...deleteService(m)];
-}
-
-/**
- * Closes the readiness gate before the Pod is deleted. Without a ready Pod, kube-proxy uses terminating ones, even
- * shortly after their network is gone. A dial would then hang for a minute, long after the new cluster serves.
- */
-const leaveClientService = (o: Observed, m: ObservedMember): Step[] =>
-  m.pod?.deleting === false ? closeGate(o, m, stoppingReason, 'The operator replaces the data of the cluster.') : [];
-
-/** Whether this is a replacement that was prepared, and that etcd never knew. No member ever ran on its PVC. */
-const isUnusedReplacement = (m: ObservedMember): boolean =>
-  m.latch.version !== undefined && m.latch.restored === undefined && !wasKnown(m);
 
 /**
  * Whether a person gave this member up, and its node does not answer or cannot be read. The operator then does not wait

@@ -270,17 +270,24 @@ describe('the old members keep serving', () => {
     await untilRestored(env);
   });
 
-  test('while Kubernetes refuses to delete their Pods', async () => {
+  test.each([
+    ['delete', 'Pod'],
+    ['apply', 'Pod'],
+    ['delete', 'Service'],
+    ['delete', 'ConfigMap'],
+    ['patch', 'PersistentVolumeClaim'],
+  ] as const)('while Kubernetes refuses a write that stops them: %s %s', async (verb, refused) => {
     const env = new TestEnv(settled);
-    const remove = env.kube.delete.bind(env.kube);
-    env.kube.delete = (kind, name, ...rest) =>
-      kind.kind === 'Pod' && old.includes(name.name)
+    const write = env.kube[verb].bind(env.kube);
+    const refusing = (kind: { kind: string }, target: object, ...rest: unknown[]) =>
+      kind.kind === refused && old.some((name) => JSON.stringify(target).includes(name))
         ? Promise.reject(new KubeError('Forbidden', 'members are protected'))
-        : remove(kind, name, ...rest);
+        : Reflect.apply(write, undefined, [kind, target, ...rest]);
+    Object.assign(env.kube, { [verb]: refusing });
     await askForRestore(env);
     await until(env, async () => (await statusOf(env))?.plan?.message.includes('members are protected') === true);
     expect(await statusOf(env)).toMatchObject({ clusterID, readyMembers: 3 });
-    env.kube.delete = remove;
+    Object.assign(env.kube, { [verb]: write });
     await untilRestored(env);
   });
 
