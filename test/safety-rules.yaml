@@ -287,6 +287,7 @@ test/unit/controllers/cluster/loop/recovery/restore-settings.test.ts:
   - a restore in place stops no serving member while a certificate has expired
   - a restore in place stops no serving member while no scheduler looks at the Pod of a joining member
   - a restore in place does not become final while Kubernetes refuses a write that stops an old member
+  - the status does not say that writes have stopped while old members still confirm them
   - a corrected spec reaches a first member of a restore that does not come to serve
 test/unit/controllers/cluster/loop/recovery/restore-preflight.test.ts:
   - a restore in place stops no serving member while the container runtime refuses a new etcd container

@@ -82,6 +82,9 @@ const reasonsWithoutStop = ['NoReadyMember', 'MembersSlow', 'NoSpace', 'NotBoots
 const stopsWrites = (available: ConditionState | undefined): boolean =>
   available?.status === 'False' && !reasonsWithoutStop.includes(available.reason);
 
+/** A restore is final before the old members stop, and Kubernetes can refuse to stop them. */
+const hasOldQuorum = (o: Observed): boolean => isRecovering(o) && o.members.some(isHealthy);
+
 /**
  * Adds the condition WritesStopped during an outage. Its time is that of the loss of quorum, also if clients were locked
  * out before. A status of 0.3.0 lacks it, so the time then begins anew, which is the safe side for a restore.
@@ -94,7 +97,7 @@ export function withWritesStopped(o: Observed, conditions: readonly Condition[])
     if (available.type !== 'Available') return available;
     const hasChanged = stopsWrites(available) !== stopsWrites(availableConditionOf(o.cluster.status));
     const dated = hasChanged ? { ...available, lastTransitionTime: rfc3339(o.now) } : available;
-    if (!stopsWrites(available) || available.reason === 'Hibernated') return dated;
+    if (!stopsWrites(available) || available.reason === 'Hibernated' || hasOldQuorum(o)) return dated;
     const stopped = conditionOf('True', available.reason, 'No quorum confirms writes, also not over open connections.');
     return [dated, buildCondition(o.cluster, o.now, 'WritesStopped', stopped)];
   });

@@ -338,3 +338,19 @@ test.each<PodFault>([{ kind: 'exits' }, { kind: 'hangs' }, { kind: 'containerNot
     expect(env.etcd.violations).toEqual([]);
   },
 );
+
+test('if a refusal begins after the dry runs, the status does not say that writes have stopped', async () => {
+  const env = new TestEnv(settled);
+  const apply = env.kube.apply.bind(env.kube);
+  env.kube.apply = (kind, object, subresource) =>
+    kind.kind === 'Pod' && object.dryRun !== true
+      ? Promise.reject(new KubeError('Forbidden', 'members are protected'))
+      : apply(kind, object, subresource);
+  await askForRestore(env);
+  await until(env, async () => (await statusOf(env))?.plan?.message.includes('members are protected') === true);
+  const { plan, conditions = [] } = (await statusOf(env)) ?? {};
+  expect(plan?.reason).toBe('ReplacingData');
+  expect(conditions.map(({ type }) => type)).not.toContain('WritesStopped');
+  env.kube.apply = apply;
+  await untilRestored(env);
+});
