@@ -176,7 +176,7 @@ export class FakeKube implements Kube {
     return this.#view.create(kind, object, how);
   }
 
-  apply<T extends KubeObject>(kind: Kind<T>, object: T, subresource?: Subresource): Promise<T> {
+  apply<T extends KubeObject>(kind: Kind<T>, object: T & Pick<Patch, 'dryRun'>, subresource?: Subresource): Promise<T> {
     return this.#view.apply(kind, object, subresource);
   }
 
