@@ -102,6 +102,8 @@ export class NamespaceLeases {
   async holds(namespace: string): Promise<boolean> {
     // A quota in `default` can refuse this Lease, and the one of the namespace is enough.
     if (this.#options.namespaces.length === 0) await this.#renewIfDue(this.#allNamespaces).catch(() => undefined);
+    // Another replica can have the shard by now, and a renewal could shorten its Lease.
+    if (!this.#options.shards.isOpen(namespace)) return false;
     const place = this.#stateOf(namespace);
     await this.#renewIfDue(place);
     return place.lastError === undefined;

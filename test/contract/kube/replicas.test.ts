@@ -36,7 +36,7 @@ interface Replica {
 
 const teams = Array.from({ length: 8 }, (_, n) => `team-${String(n)}`);
 const replicas = new Map<string, Replica>();
-const writes: { readonly namespace: string; readonly by: string }[] = [];
+const writes: { readonly namespace: string; readonly by: string; readonly kind: string }[] = [];
 const tables: Lease[] = [];
 const over = new AbortController();
 let server: Apiserver;
@@ -68,9 +68,12 @@ afterEach(async () => {
   // The watch can be behind.
   const now = await kube.get(leaseKind, { namespace: 'home', name: 'etcd-operator' });
   const faults = teams.flatMap((namespace) => {
-    const writers = sofar.filter((write) => write.namespace === namespace).map(({ by }) => by);
+    const its = sofar.filter((write) => write.namespace === namespace);
+    const writers = its.map(({ by }) => by);
     const owners = [...tables, now].map((lease) => podOf(replicaOwning(lease, namespace)));
-    return findInterleavedWrites(writers, owners) ?? [];
+    const fault = findInterleavedWrites(writers, owners);
+    const firsts = its.filter(({ by }, at) => by !== writers[at - 1]).map(({ kind }) => kind);
+    return fault === undefined ? [] : `${fault}. Their first writes: ${firsts.join(', ')}`;
   });
   expect(faults).toEqual([]);
 });
@@ -107,8 +110,8 @@ async function start(name: string, program = 'src/main.ts'): Promise<void> {
   const proxy = await startApiProxy(server, {
     delayMs: ({ url = '' }) => (url.includes('/leases') ? leaseDelayMs : 0),
     passes({ method, url = '' }) {
-      const [, namespace, kind] = /\/namespaces\/(team-\d+)\/(\w+)/.exec(url) ?? [];
-      if (method !== 'GET' && namespace !== undefined && kind !== 'events') writes.push({ namespace, by: name });
+      const [, namespace, kind = ''] = /\/namespaces\/(team-\d+)\/(\w+)/.exec(url) ?? [];
+      if (method !== 'GET' && namespace !== undefined && kind !== 'events') writes.push({ namespace, by: name, kind });
       return replicas.get(name)?.isCut !== true;
     },
   });

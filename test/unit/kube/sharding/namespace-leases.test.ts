@@ -273,3 +273,14 @@ test('the Leases say which installation works where', async () => {
     'one/etcd-operator',
   ]);
 });
+
+test('a replica that loses a shard while it waits for the Lease for all namespaces leaves the Leases there alone', async () => {
+  const shards = new OwnedShards(clock);
+  shards.keepUntil(clock.now() + 10_000);
+  shards.applyTable([shardOf('a')], () => true, {});
+  const leased = await installed('one', [], stopping.signal, shards);
+  const asking = leased.holds('a');
+  shards.loseAll();
+  expect(await asking).toBe(false);
+  expect((await server.list(leaseKind, { namespace: 'a' })).items).toEqual([]);
+});
