@@ -4,6 +4,7 @@ import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../src/crd/schema/etcdoperation.ts';
 import type { EtcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
 import type { EtcdClusterStatus } from '../../src/crd/schema/status.ts';
+import { deepEqual } from '../../src/values/deep-equal.ts';
 import type { Stored } from '../support/e2e/api.ts';
 import { readyEndpoints } from '../support/e2e/endpoints.ts';
 import { conditionOf } from '../support/e2e/etcdcluster.ts';
@@ -26,6 +27,8 @@ export class Observer {
   readonly #epochs = new Map<string | undefined, Epoch>();
   /** The last recovery window of each cluster ID. */
   readonly #offers = new Map<string | undefined, readonly RestorePoint[]>();
+  /** The times in that window, by the name of the EtcdCluster. */
+  readonly #lastTimes = new Map<string, readonly string[]>();
   readonly #healthy: { from: Date; until: Date }[] = [];
   readonly #availability = new AvailabilityCheck();
   readonly #printed = new Map<string, string>();
@@ -115,9 +118,13 @@ export class Observer {
 
   #seeRecoveryWindow(name: string, { clusterID, version, backup }: EtcdClusterStatus): void {
     if (clusterID === undefined || version === undefined || backup?.from === undefined) return;
+    const times = offeredTimes(backup);
+    // Without a new report of the recorder, the window still is that for the version of its last one.
+    if (deepEqual(times, this.#lastTimes.get(name))) return;
+    this.#lastTimes.set(name, times);
     this.#offers.set(
       clusterID,
-      offeredTimes(backup).map((time) => ({ name, version, time })),
+      times.map((time) => ({ name, version, time })),
     );
   }
 
