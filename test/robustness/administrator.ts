@@ -33,9 +33,10 @@ export async function followAdvice(subject: Subject, signal: AbortSignal): Promi
 /**
  * The command of a stalled plan, unless it would hide a fault. Each cluster of a run has a backup, so none needs to be
  * deleted. And each restore asks for data that was offered, so it must succeed unless its snapshot was deleted.
+ * Faults end, so a retry must help before the last resort, which gives up data.
  */
 export function commandToFollow({ kind, reason, action = '' }: Partial<PlanStatus> = {}): string | undefined {
-  const command = kind === 'Stalled' ? commandIn(action) : undefined;
+  const command = kind === 'Stalled' ? commandIn(action.replace(/Only if nothing helps.*/s, '')) : undefined;
   if (command === undefined || command.includes(' delete etcdclusters')) return undefined;
   return action.includes(`To change the restore, run \`${command}\``) && reason !== 'SnapshotNotFound'
     ? undefined

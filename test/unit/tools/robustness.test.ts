@@ -88,6 +88,11 @@ test.each([
   expect(commandToFollow({ kind: 'Stalled', reason, action })).toBe(command);
 });
 
+test('the administrator gives up no data as a last resort', () => {
+  const action = 'Correct a wrong setting. Only if nothing helps, use other data: run `kubectl delete pvc b`.';
+  expect(commandToFollow({ kind: 'Stalled', reason: 'RestoreFailed', action })).toBeUndefined();
+});
+
 test('the administrator corrects a downgrade by two minors', () => {
   const action = unreachableVersionMessage(['3.7.0'], '3.5.37') ?? '';
   expect(versionCorrection('a', 'b', { action })).toMatch(/^kubectl -n a patch etcdclusters b .*"version":"3\.6\./);
