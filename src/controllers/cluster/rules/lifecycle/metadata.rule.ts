@@ -56,10 +56,11 @@ function podMetadataSteps(o: Observed, m: ObservedMember, fields: UserFields): M
   const { name, pod } = m;
   if (pod === undefined) return [];
   const fails = isUnservedOrPending(o, m);
-  const isChanged = !hasMetadata(pod, fields) && metadataHashOf(fields) !== pod.metadataHash;
+  const hash = hasMetadata(pod, fields) ? pod.metadataHash : metadataHashOf(fields);
+  const isChanged = hash !== pod.metadataHash;
   const notes = {
     ...(pod.metadataChangedAt !== undefined && !fails && { [annotations.metadataChangedAt]: undefined }),
-    ...(isChanged && { [annotations.metadataHash]: metadataHashOf(fields) }),
+    ...(isChanged && { [annotations.metadataHash]: hash }),
     ...(isChanged && fails && { [annotations.metadataChangedAt]: String(o.now) }),
   };
   return applyMetadataSteps({ on: 'Pod', name, live: pod, fields, own: lostLabels(o, name, pod), notes });
