@@ -57,6 +57,8 @@ type StatusWithConditions = { readonly conditions?: readonly Condition[] } | und
 const trueCondition = (status: StatusWithConditions, wanted: string): Condition | undefined =>
   status?.conditions?.find(({ type, status: is }) => type === wanted && is === 'True');
 
+export const isReady = (status: StatusWithConditions): boolean => trueCondition(status, 'Ready') !== undefined;
+
 /** The health that a status reports, if it is Stalled. */
 export function stallOf(status: StatusWithConditions): 'overdue' | 'stalled' | undefined {
   const stalled = trueCondition(status, 'Stalled');

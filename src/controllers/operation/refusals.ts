@@ -1,5 +1,6 @@
 // Why a task on running members cannot begin. It waits where that can help, and is refused for good otherwise. Pure.
 import type { BootstrapStatus, EtcdCluster, RecoveryStatus } from '../../crd/schema/etcdcluster.ts';
+import { isReady } from '../../crd/health.ts';
 import { operationIdentityOf, isOwnRecovery } from '../../crd/helpers/operation-note.ts';
 import { needsAuthInData } from '../../crd/helpers/tenants.ts';
 import { quorumSize } from '../../etcd/quorum.ts';
@@ -72,8 +73,8 @@ export function progressAfterDataReplaced(
   data: string,
   { newClusterID }: RecoveryStatus,
 ): OperationProgress | undefined {
-  const { clusterID, plan, bootstrap } = status ?? {};
-  if (newClusterID === undefined || (clusterID === newClusterID && plan?.kind !== 'Settled')) return undefined;
+  const { clusterID, bootstrap } = status ?? {};
+  if (newClusterID === undefined || (clusterID === newClusterID && !hasSettled(status))) return undefined;
   const message =
     clusterID === newClusterID
       ? withJumpWarning(
@@ -83,6 +84,10 @@ export function progressAfterDataReplaced(
       : `The cluster had ${data}, and the cluster ID ${newClusterID}. Another operation has replaced it since then.`;
   return { kind: 'succeeded', reason: 'Succeeded', message };
 }
+
+/** An edit can wait for days, and is no part of the operation. `spec.paused` can stop the operation's own steps. */
+const hasSettled = (status: EtcdCluster['status']): boolean =>
+  status?.plan?.kind === 'Settled' || (isReady(status) && status?.plan?.reason !== 'Paused');
 
 /** The warning of a point-in-time recovery in `status.bootstrap`, to append to a message. Empty without one. */
 const warningIn = ({ reached }: Partial<BootstrapStatus> = {}): string =>

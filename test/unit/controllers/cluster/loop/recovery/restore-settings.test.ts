@@ -98,6 +98,8 @@ describe('an edit that no member has run', () => {
       return status?.clusterID !== clusterID && status?.plan?.reason === reason;
     });
     expect(await statusOf(env)).toMatchObject({ readyMembers: 3, volumeSize: '20Gi' });
+    await operatorOf(env).pass();
+    expect((await operationOf(env, 'back'))?.status?.result).toBe('Succeeded');
     await editSpec(env, { maintenance: null, rollout: { paused: false } });
     await until(env, async () => (await listAll(env, podKind)).filter(hasEdit).length === 3);
   });
