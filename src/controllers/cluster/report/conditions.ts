@@ -100,7 +100,7 @@ function stalledMessage(o: Observed, { reason, message }: Pick<Plan, 'reason' | 
  */
 const refusedStepConditions = ({ reason }: Plan, failure: ReportedFailure | undefined): HealthConditions => ({
   Ready: { status: 'False', reason, message: reasons[reason].meaning },
-  Reconciling: { status: 'False', reason, message: 'No change is in progress.' },
+  Reconciling: { status: 'False', reason, message: 'The refused step makes no progress.' },
   Stalled: {
     status: 'True',
     reason,

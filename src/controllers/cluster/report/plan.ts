@@ -295,17 +295,22 @@ const isKubernetesRefusal = (failure: ReportedFailure | undefined): failure is R
   failure?.degrades === true && ['Forbidden', 'Invalid', 'Timeout', 'Unavailable'].includes(failure.reason);
 
 /**
- * Whether Kubernetes has refused the same act for a minute. Some refusals end within seconds: a new namespace has no
+ * Whether Kubernetes has refused an act for a minute. Some refusals end within seconds: a new namespace has no
  * ServiceAccount at first.
  */
-export function isRefusedForLong(
-  { cluster, now }: Observed,
-  plan: Plan,
-  failure: ReportedFailure | undefined,
-): boolean {
+export const isRefusedForLong = (o: Observed, plan: Plan, failure: ReportedFailure | undefined): boolean =>
+  isKubernetesRefusal(failure) && o.now - Math.min(sameActSince(o, plan), specRefusedSince(o)) >= 60_000;
+
+/** This time outlasts a restart of the operator. */
+function sameActSince({ cluster, now }: Observed, { reason }: Plan): number {
   const before = cluster.status?.plan;
-  const isSame = before?.kind === 'Act' && before.reason === plan.reason;
-  return isKubernetesRefusal(failure) && isSame && now - parseTimeMs(before.sinceTime) >= 60_000;
+  return before?.kind === 'Act' && before.reason === reason ? parseTimeMs(before.sinceTime) : now;
+}
+
+/** This time outlasts other acts that go ahead of the refused one. */
+function specRefusedSince({ cluster, now, refusals }: Observed): number {
+  const refusal = refusals?.plan;
+  return refusal !== undefined && refusal.version === cluster.metadata?.generation ? refusal.since : now;
 }
 
 /** The stalled plan that is reported when a rule throws. */

@@ -39,6 +39,24 @@ test('if Kubernetes refuses a Service, the operator still creates missing Pods',
   expect(await degraded(env)).toBe('Forbidden');
 });
 
+test('a lasting refusal keeps the cluster Stalled while the operator repairs something else', async () => {
+  const env = await settled();
+  env.others.remove(serviceKind, { ...at, name: 'shop-client' });
+  const operator = new TestOperator(env, forbidding('create Service'));
+  await passes(env, operator);
+  env.now += 60_000;
+  const [pod] = (await env.others.list(podKind, {})).items;
+  env.others.remove(podKind, { ...at, name: pod?.metadata?.name ?? '' });
+  const seen = [];
+  for (let i = 0; i < 10; i += 1) {
+    await operator.pass();
+    await env.moves();
+    seen.push((await env.cluster()).status);
+  }
+  expect(seen.map((status) => status?.plan?.reason)).toContain('CreatingPods');
+  expect(new Set(seen.map((status) => status?.phase))).toEqual(new Set(['ActionNeeded']));
+});
+
 test('if Kubernetes refuses a Pod, the operator still writes the tickets of other members', async () => {
   const env = await settled();
   const [gone, other] = (await env.others.list(podKind, {})).items.map((pod) => pod.metadata?.name ?? '');
