@@ -10,6 +10,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { kubectl } from '../shared/commands.ts';
 import { stalled, wait, type Rule } from '../shared/rule.ts';
 import { endpointsAdvice } from './endpoints.ts';
+import { injectedSidecarAdvice } from './injected-sidecar.ts';
 import { describeHoldback } from './readiness.ts';
 import { mayRestartNow } from './withdrawal.ts';
 
@@ -53,7 +54,5 @@ function adviceFor(o: Observed, m: ObservedMember): string {
   if (isHeldByEndpoints(clients)) return endpointsAdvice(o);
   if (clients.state === 'heldBack' && clients.by === 'foreignGate')
     return `Read ${describe}, and check the controller that sets this gate, such as that of a load balancer.`;
-  return unreadySidecarOf(o, m) === undefined
-    ? `Read ${describe}, and correct what keeps the Pod from being Ready.`
-    : `Read ${describe}, and correct the sidecar or the tool that injects it. Only a new Pod gets a changed sidecar.`;
+  return injectedSidecarAdvice(o, m) ?? `Read ${describe}, and correct what keeps the Pod from being Ready.`;
 }

@@ -27,6 +27,7 @@ import { isStartOverdue } from '../../assess/rollout/unserved.ts';
 import { describeUnprovenSidecar } from '../../assess/sidecars.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { injectedSidecarAdvice } from '../membership/injected-sidecar.ts';
 import { departureOf } from '../membership/leaving.ts';
 import { describeHoldback } from '../membership/readiness.ts';
 import { describeVersionMismatch } from '../membership/restart.ts';
@@ -107,11 +108,15 @@ function adviceOf(o: Observed, failed: readonly ObservedMember[], behind: readon
   return { ...(o.membership.known && behind.length > 0 && { next: describeOldMembers(behind) }), action };
 }
 
-/** If another member serves with the same spec, that is only one of the possible causes. */
+/** The change is only one of the possible causes if another member serves with it, or if an injected sidecar fails. */
 function otherCauseAdvice(o: Observed, [m]: readonly ObservedMember[]): string | undefined {
-  if (m === undefined || !isSpecProven(o) || keepsEnding(m)) return undefined;
+  if (m === undefined) return undefined;
+  const revert = `If the change is the cause, fix or revert ${formatChangedFields(o)}.`;
+  const injector = injectedSidecarAdvice(o, m);
+  if (injector !== undefined) return `${revert} Otherwise: ${injector}`;
+  if (!isSpecProven(o) || keepsEnding(m)) return undefined;
   if (diagnose(o, m).change.spec === 'blamed' || describeVersionMismatch(o, m) !== undefined) return undefined;
-  return `Read ${kubectl(o, `describe pod ${m.name}`)}. If the change is the cause, fix or revert ${formatChangedFields(o)}.`;
+  return `Read ${kubectl(o, `describe pod ${m.name}`)}. ${revert}`;
 }
 
 export const revertAdvice = (o: Observed): string =>

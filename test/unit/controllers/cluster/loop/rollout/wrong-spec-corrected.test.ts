@@ -78,7 +78,9 @@ test.each<[FaultName, number, object]>([
   const { env, operator, plan, untilStalled, revert } = await afterWrongEdit(name, { size, ...more });
   const before = uidsOf(await listAll(env, podKind));
   expect(await untilStalled()).toBeLessThanOrEqual(120);
-  expect((await plan())?.action).toContain('revert `spec.pod`');
+  const action = (await plan())?.action ?? '';
+  expect(action).toContain('revert `spec.pod`');
+  expect(action.includes('the tool that injects it')).toBe(name.startsWith('mesh'));
   const kept = uidsOf(await listAll(env, podKind)).filter((uid) => before.includes(uid));
   expect(kept.length).toBeGreaterThanOrEqual(size - 1);
   await revert();

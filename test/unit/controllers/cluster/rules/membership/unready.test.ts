@@ -49,6 +49,7 @@ function unready(cause: Cause, seconds: number, which = 'c', ...more: readonly M
 const waits = waitVerdict('WaitingForMembers');
 const stalls = (reason: string) => ({ kind: 'stalled', reason, holds: [] }) as const;
 const commands = ['kubectl -n prod describe pod shop-ccccc'];
+const sidecarCommands = [...commands, 'kubectl etcdc restart shop -n prod'];
 const withOutdatedLeader: Modifier = (o) => ({ ...o, members: [outdatedVoter('a'), ...o.members.slice(1)] });
 const pausedRollout = withSpec({ rollout: { ...observed().cluster.spec.rollout, paused: true } });
 
@@ -59,9 +60,13 @@ describe('the report', () =>
       expected: waits,
       names: ['shop-ccccc'],
       mentions: ['sidecar proxy'],
-      commands,
+      commands: sidecarCommands,
     },
-    'it stalls after five minutes': { given: unready('probe', 300), expected: stalls('SidecarFailing'), commands },
+    'it stalls after five minutes': {
+      given: unready('probe', 300),
+      expected: stalls('SidecarFailing'),
+      commands: sidecarCommands,
+    },
     'one that crashes stalls after 30 s, with its error': {
       given: unready('crash', 30),
       expected: stalls('SidecarFailing'),
