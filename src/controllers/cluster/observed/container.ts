@@ -217,6 +217,9 @@ export function unscheduledMessage(pod: Pod): string | undefined {
     : undefined;
 }
 
+const describeCommand = ({ metadata: { namespace = '', name = '' } = {} }: Pod): string =>
+  `\`kubectl -n ${namespace} describe pod ${name}\``;
+
 /** What a container without an error waits for: the scheduler, its volume and network, or its creation. */
 function creationWaitMessage(pod: Pod): string {
   const unscheduled = unscheduledMessage(pod);
@@ -225,7 +228,7 @@ function creationWaitMessage(pod: Pod): string {
   if (node === undefined) return `its Pod waits for the scheduler ${schedulerOf(pod)}`;
   // Before Kubernetes 1.36, the kubelet reports this condition as True only after it has pulled the image.
   if (findPodCondition(pod, 'PodReadyToStartContainers')?.status === 'False')
-    return `${node} sets up its volume, network and image; if that lasts, \`kubectl describe pod ${pod.metadata?.name ?? ''}\` says why`;
+    return `${node} sets up its volume, network and image; if that lasts, see ${describeCommand(pod)}`;
   const init = blockingForeignContainer(pod, ['etcd']);
   return init === undefined
     ? `its container is being created on ${node}`
