@@ -126,7 +126,7 @@ const chapters: readonly (readonly [Nature, string, string])[] = [
   ],
   ['waiting', 'The operator waits', 'The wait usually ends by itself.'],
   ['purpose', 'The spec asks for it', 'Nothing is wrong.'],
-  ['work', 'The operator works', 'You have nothing to do.'],
+  ['work', 'The operator works', 'You have nothing to do, unless `status.plan.action` asks for something.'],
 ];
 
 /** Generates docs/reasons.md: each status reason with its meaning and what to do. */
@@ -140,6 +140,8 @@ export function reasonsPage(): string {
 ${generatedHeader('src/crd/reasons')}
 
 \`status.plan.reason\` says in one word what the operator does or waits for. The same word is in the conditions, the Events and the log.
+
+**If Kubernetes refuses a step, or a policy overrides it, the reason stays that of the work**, such as \`CreatingPods\`. Then follow \`status.plan.action\`, also where this page says that you have nothing to do. [Troubleshooting](troubleshooting.md#a-change-does-not-continue) has the next steps.
 
 Other pages have the reasons of [the condition \`BackedUp\`](backups.md#if-backups-fail), of [restore tests](backup-reference.md#restore-tests), and of [EtcdUsers](applications.md#when-an-etcduser-is-not-ready).
 
