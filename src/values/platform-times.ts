@@ -15,6 +15,12 @@ export const podStartTimeoutMs = 300_000;
 export const unschedulableAdviceMs = 30_000;
 
 /**
+ * How long the new Pod of a member whose mount had failed counts as starting. That volume is suspect, so it does
+ * not get `podStartTimeoutMs`.
+ */
+export const remountTimeoutMs = 30_000;
+
+/**
  * How long a recovery waits for an image after the first failed pull, before it uses one that the node has. The
  * back-off of the kubelet begins with 10 s and doubles, so it tries about four times.
  */

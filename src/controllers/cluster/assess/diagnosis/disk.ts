@@ -1,6 +1,8 @@
 // Whether a member cannot start because of its volume, or of the files on it. Pure.
 // Danger avoided: intact data is given up because of one crash, or of a crash that has another cause.
 import type { DamagedFile } from '../../../../crd/helpers/recovery.ts';
+import { remountTimeoutMs } from '../../../../values/platform-times.ts';
+import { timeSince } from '../../../../values/time.ts';
 import type { EndCause } from '../../observed/crash-log.ts';
 import { notedDamageOf } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -58,3 +60,6 @@ export const hasFailedMount = ({ state }: Disk): boolean => state === 'readOnly'
 /** Whether the member is down because of its disk, and the operator has tried what it can. */
 export const hasLastingFault = (disk: Disk): boolean =>
   disk.damagedFile !== undefined || disk.state === 'remounting' || (disk.isRemounted && hasFailedMount(disk));
+
+export const hasJustBegunToRemount = ({ state, damagedFile }: Disk, { pod }: ObservedMember, now: number): boolean =>
+  state === 'remounting' && damagedFile === undefined && timeSince(now, pod?.createdAt ?? 0) < remountTimeoutMs;

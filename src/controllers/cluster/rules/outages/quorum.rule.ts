@@ -7,7 +7,7 @@ import { memoizeByObject } from '../../../../values/memo.ts';
 import { mayHavePod, dataLossReason } from '../../assess/data.ts';
 import { losslessReturnAdvice, describeDeadNodes } from '../shared/dead-nodes.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
-import { hasLastingFault } from '../../assess/diagnosis/disk.ts';
+import { hasJustBegunToRemount, hasLastingFault } from '../../assess/diagnosis/disk.ts';
 import { detailedMemberProblem } from '../../assess/diagnosis/messages.ts';
 import { awaits, isRunning } from '../../assess/diagnosis/server.ts';
 import { isDNSDown } from '../../assess/dns.ts';
@@ -264,7 +264,7 @@ function crashAdvice(o: Observed, { voters }: QuorumCount): string | undefined {
 function isComingUp(o: Observed, m: ObservedMember): boolean {
   const { server, health, disk } = diagnose(o, m);
   if (server.state === 'absent') return mayHavePod(o, m);
-  if (isOnDeadNode(o, m) || hasLastingFault(disk)) return false;
+  if (isOnDeadNode(o, m) || (hasLastingFault(disk) && !hasJustBegunToRemount(disk, m, o.now))) return false;
   if ('isOverdue' in server) return !server.isOverdue || awaits(server, 'ticket');
   const byState = {
     exited: false,

@@ -116,6 +116,15 @@ const faultNames = Object.keys(diskFaults).filter((name): name is DiskFault => n
 const extents = [1, 3, 5].flatMap((size) => shorts.slice(0, size).map((_, at) => [at + 1, size] as const));
 const settings = policies.flatMap((policy) => [true, false].map((hasBackup) => [policy, hasBackup] as const));
 
+test.each([
+  [1, 'WaitingForQuorum'],
+  [30, 'QuorumLost'],
+])('new Pods that have been mounting failed volumes for %i s are reported as %s', (seconds, reason) => {
+  const remounting: MemberModifier = (m) =>
+    pod({ createdAt: now - seconds * 1000 })(diskFaults['volume that cannot be mounted'](m));
+  expect(planCluster(clusterWith([remounting, remounting, remounting], 'Manual', true)).reason).toBe(reason);
+});
+
 describe.each(faultNames)('%s', (fault) => {
   describe.each(extents)('on %i of %i members', (count, size) => {
     const faults = shorts.slice(0, size).map((_, at) => (at < count ? diskFaults[fault] : undefined));
