@@ -51,12 +51,18 @@ async function cutPowerAndExpectLostPages(run: ScenarioRun, pods: readonly Membe
 
 const restartsOf = ({ status }: MemberPod): number => status?.containerStatuses?.[0]?.restartCount ?? 0;
 
-/** Until then, the status can still be that from before the cut. */
+const hasRestarted = (pod: MemberPod, before: MemberPod): boolean =>
+  pod.metadata.uid !== before.metadata.uid || restartsOf(pod) > restartsOf(before);
+
+/**
+ * Until then, the status can still be that from before the cut. If etcd has reported an I/O error before it was killed,
+ * the operator gives the member a new Pod on the same volume.
+ */
 async function untilRestarted(run: ScenarioRun, before: readonly MemberPod[]): Promise<void> {
-  await until('each member to be Ready again in its Pod', async () => {
+  await until('each member to be Ready again after a restart', async () => {
     const now = await memberPods(run, 'etcd');
     const isBack = (old: MemberPod) =>
-      now.some((pod) => pod.metadata.uid === old.metadata.uid && restartsOf(pod) > restartsOf(old) && isReady(pod));
+      now.some((pod) => pod.metadata.name === old.metadata.name && hasRestarted(pod, old) && isReady(pod));
     const missing = before.filter((pod) => !isBack(pod));
     return missing.length === 0 ? { is: true } : { seen: `not ${namesOf(missing).join(', ')}` };
   });

@@ -73,8 +73,8 @@ export async function failExpansion(
 }
 
 /**
- * Drops what the members have not synced, and kills them. They restart in the same Pods, on working volumes. All
- * kubelets stand still for about a second.
+ * Drops what the members have not synced, and kills them. They restart on working volumes, in new Pods if etcd has
+ * reported an I/O error first. All kubelets stand still for about a second.
  */
 export async function cutPower(run: ScenarioRun, members: readonly MemberPod[]): Promise<void> {
   await cutPowerOfVolumes(localClusterOf(run), await Promise.all(members.map((member) => volumeNameOf(run, member))));
