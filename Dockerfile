@@ -1,7 +1,7 @@
 # The operator's image. What lies where, who runs it and how is said in tools/build/operator-image.ts; a test compares.
 #   docker buildx build --platform linux/amd64,linux/arm64 -t registry.example.com/etcd-operator:0.4.0 --push .
 # The bundle is the same for every processor, so it is made once, on the builder's own (no emulation).
-FROM --platform=$BUILDPLATFORM docker.io/library/node:24-bookworm-slim AS build
+FROM --platform=$BUILDPLATFORM docker.io/library/node:26-bookworm-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
@@ -11,10 +11,10 @@ COPY tools/versions.json ./tools/versions.json
 COPY tools/build ./tools/build
 RUN node tools/build/bundle.ts /built
 
-# Distroless rather than node:24-slim: no shell, no package manager and no npm for an intruder to use, a third of the
-# size, and a user without privileges. It has Node 24 for amd64 and arm64 at /nodejs/bin/node.
+# Distroless rather than node:26-slim: no shell, no package manager and no npm for an intruder to use, a third of the
+# size, and a user without privileges. It has Node 26 for amd64 and arm64 at /nodejs/bin/node.
 # `npm run release` uses the same image. A new digest brings fixes for Node and Debian.
-FROM gcr.io/distroless/nodejs24-debian13:nonroot@sha256:6abfcb367ebc291572c774c1592a986be2ab26a2486f73093401327495a5962a
+FROM gcr.io/distroless/nodejs26-debian13:nonroot@sha256:a3bb283a564754266646d6029c5b6aa4f760b9415dae1398db8d7f8142ee1375
 COPY --from=build /built/main.js /app/main.js
 COPY --from=build /built/access-kubeconfig.js /app/access-kubeconfig.js
 COPY --from=build /built/x509.js /app/x509.js

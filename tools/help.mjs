@@ -9,7 +9,7 @@ import { benchUsage } from './bench/help.mjs';
 
 /** For every command that can start the local cluster. */
 const localClusterNeeds = `Needs
-  Linux, root, Node 24.2+ with npm, Go 1.26+. The first run installs missing Debian packages,
+  Linux, root, Node 26.10+ with npm, Go 1.27+. The first run installs missing Debian packages,
   and builds etcd. With micromamba it downloads Kubernetes, without it Go builds Kubernetes too.
   Later runs use the programs again. They are in ~/.cache/etcd-operator; ETCD_OPERATOR_CACHE names
   another folder. docs/testing.md has the times, and more settings.`;
@@ -38,7 +38,7 @@ Options
             This also runs the slow files
 
 Needs
-  Node 24.2+ with npm.
+  Node 26.10+ with npm.
 
 Examples
   npm run check
@@ -53,7 +53,7 @@ the CRDs in the manifests and charts, src/crd/gen, the reference pages in docs, 
 It runs no test, so the screens that tests print still need \`npm run check -- --write\`.
 
 Needs
-  Node 24.2+ with npm.
+  Node 26.10+ with npm.
 
 Examples
   npm run generate`,
@@ -105,7 +105,7 @@ Options
   --only NAME         only mutants whose name contains NAME
 
 Needs
-  Node 24.2+ with npm.
+  Node 26.10+ with npm.
 
 Examples
   npm run mutants
@@ -149,7 +149,7 @@ test/e2e/diagnostics/ has a dump of each cluster. A dump has no secrets, and no 
 etcd.
 
 Needs
-  Node 24.2+ with npm.
+  Node 26.10+ with npm.
 
 Examples
   kubectl -n etcd-operator-system port-forward deploy/etcd-operator 8082 &
@@ -228,7 +228,7 @@ Options
   and all other flags of the operator: see docs/install.md.
 
 Needs
-  Node 24.2+ with npm, and a cluster with the CRDs: kubectl apply -k manifests/crd
+  Node 26.10+ with npm, and a cluster with the CRDs: kubectl apply -k manifests/crd
 
 Examples
   npm run operator -- --lease-namespace default
@@ -256,7 +256,7 @@ Options
                       Default: all
 
 Needs
-  Node 24.2+ with npm. The first run downloads Node for each platform, and keeps it in
+  Node 26.10+ with npm. The first run downloads Node for each platform, and keeps it in
   ~/.cache/etcd-operator.
 
 Examples
@@ -275,7 +275,7 @@ Options
   --out FOLDER        default: dist/docs
 
 Needs
-  Node 24.2+ with npm. The first run installs VitePress in ~/.cache/etcd-operator.
+  Node 26.10+ with npm. The first run installs VitePress in ~/.cache/etcd-operator.
 
 Examples
   npm run docs
@@ -290,7 +290,7 @@ to run. The command changes no file. It names new minor versions and pre-release
 list the releases of etcd 3.4.
 
 Needs
-  Node 24.2+ with npm, Go, and access to a proxy of Go modules.
+  Node 26.10+ with npm, Go, and access to a proxy of Go modules.
 
 Examples
   npm run etcd-versions`,
@@ -323,7 +323,7 @@ Options
                       etcdc.yaml installs the plugin with krew
 
 Needs
-  Node 24.2+ with npm, and access to the registry of the base image. HTTPS_PROXY, HTTP_PROXY and
+  Node 26.10+ with npm, and access to the registry of the base image. HTTPS_PROXY, HTTP_PROXY and
   NO_PROXY apply.
 
 Examples

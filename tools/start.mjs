@@ -1,11 +1,11 @@
 // @ts-check
 // The first thing that every `npm run` command starts. Plain JavaScript without dependencies, for the system's Node: it
-// makes the machine ready, installs the packages of the lockfile and starts the command itself with Node 24. It does no
+// makes the machine ready, installs the packages of the lockfile and starts the command itself with Node 26. It does no
 // work itself.
 const oldestNode = 20;
 const running = Number(process.versions.node.split('.')[0]);
 if (running < oldestNode) {
-  console.error(`Node 24 is needed, this is ${process.version}: see https://nodejs.org/en/download`);
+  console.error(`Node 26 is needed, this is ${process.version}: see https://nodejs.org/en/download`);
   process.exit(2);
 }
 

@@ -26,11 +26,11 @@ jobs:
           fetch-depth: 0 # tests build earlier releases from their commits
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - name: Install micromamba
         run: |

@@ -25,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       # The libraries of the agent are devDependencies, and the image has them.
       - run: npm audit --package-lock-only --include=dev --audit-level=moderate

@@ -21,15 +21,14 @@ jobs:
       name: core
       command: npm test
 
-  # What the README offers without root: on the oldest Node that it names, on the next major, and on a Mac.
+  # What the README offers without root: on the oldest Node that it names, and on a Mac.
   portable:
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { os: ubuntu-24.04, node: '24.2.0' }
-          - { os: ubuntu-24.04, node: '26' }
-          - { os: macos-15, node: '24' }
+          - { os: ubuntu-24.04, node: '26.10.0' }
+          - { os: macos-15, node: '26' }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     permissions:

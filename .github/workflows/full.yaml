@@ -30,7 +30,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - name: Extract the code block of the README that uses kind
         run: awk -v RS='```' 'NR % 2 == 0 && /kind create cluster/' README.md | grep . >"$RUNNER_TEMP/readme.sh"

@@ -10,9 +10,6 @@ permissions: {}
 jobs:
   # Its own job, so that packages for tests cannot change what the build makes.
   check:
-    strategy:
-      matrix:
-        node: ['24', '26']
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -23,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           package-manager-cache: false
       - name: The tag is the version of the sources, and the changelog has this version
         run: |
@@ -49,15 +46,15 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npm ci --ignore-scripts
 
       - name: Verify the images of etcd and the Node of the plugin, and build
         run: npm run release -- --verify --stage "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" --github "$GITHUB_REPOSITORY"
 
-      # The tests use another Node than the base image. Node 24.17 and 24.18 reject certificates for IPv6 addresses,
-      # so they cannot reach the API server of an IPv6 cluster.
+      # The tests use another Node than the base image. Some releases of Node reject certificates for IPv6
+      # addresses, so they cannot reach the API server of an IPv6 cluster.
       - name: The image starts, and its Node is new enough and accepts certificates for IPv6 addresses
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/etcd-operator:${GITHUB_REF_NAME#v}"
@@ -90,7 +87,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
@@ -169,7 +166,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npm run docs
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0

@@ -78,7 +78,9 @@ export class ReconcileMemoryBudget {
   async #waitUntilAllowed(namespace: NamespaceUsage, reconcile: RunningReconcile, expected: number): Promise<void> {
     if (this.#tryAdmit(namespace, reconcile, expected)) return;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const wake = (): void => void (this.#tryAdmit(namespace, reconcile, expected) && resolve());
+    const wake = (): void => {
+      if (this.#tryAdmit(namespace, reconcile, expected)) resolve();
+    };
     const text = 'other reconciles of this namespace hold too much memory';
     const cancel = this.#clock.after(maxWaitMs, () => reject(new KubeError('Timeout', text)));
     namespace.waiting.add(wake);

@@ -60,9 +60,7 @@ export function readPrivateKey(file: Buffer): ParseResult<KeyObject> {
 /** Exports a private key as PKCS#8 PEM, or says that it is damaged. */
 export function pemOfKey(key: KeyObject): ParseResult<string> {
   const usable = key.asymmetricKeyType === 'ec' ? tryNormalizeECKey(key) : key;
-  return usable === undefined
-    ? { why: damagedKey }
-    : { found: usable.export({ type: 'pkcs8', format: 'pem' }).toString() };
+  return usable === undefined ? { why: damagedKey } : { found: usable.export({ type: 'pkcs8', format: 'pem' }) };
 }
 
 /**

@@ -134,5 +134,5 @@ async function signerOf({ key }: KeyPair) {
 /** Combines a PEM certificate and a Web Crypto private key to a pair of PEM texts. */
 const toKeyPair = (certificate: string, key: webcrypto.CryptoKey): KeyPair => ({
   certificate: `${certificate.trim()}\n`,
-  key: KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }).toString(),
+  key: KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }),
 });

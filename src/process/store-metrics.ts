@@ -15,8 +15,10 @@ function countingGauge<L extends string>(registers: Registry[], name: string, he
       for (const labels of objects.values()) gauge.inc(labels);
     },
   });
-  return (id: string, labels: Record<L, string> | undefined): void =>
-    void (labels === undefined ? objects.delete(id) : objects.set(id, labels));
+  return (id: string, labels: Record<L, string> | undefined): void => {
+    if (labels === undefined) objects.delete(id);
+    else objects.set(id, labels);
+  };
 }
 
 /** Registers the gauges, and returns their setters. Each `key` is `namespace/name`. */

@@ -86,7 +86,7 @@ async function bundle(options: BuildOptions): Promise<string[]> {
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     minify: true,
     // Error classes keep their names in logs and stack traces.
     keepNames: true,

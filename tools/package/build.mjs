@@ -14,7 +14,7 @@ const common = { absWorkingDir: checkout, bundle: true, packages: 'external', fo
 export async function buildPackage() {
   const lib = join(checkout, 'lib');
   await rm(lib, { recursive: true, force: true });
-  await build({ ...common, target: 'node24', entryPoints: commands, outdir: lib, splitting: true });
+  await build({ ...common, target: 'node26', entryPoints: commands, outdir: lib, splitting: true });
   for (const name of Object.keys(commands)) {
     const stdin = { contents: starterOf(name), resolveDir: checkout };
     await build({

@@ -10,12 +10,12 @@ import { onPath } from './path.mjs';
 import { orRefuse, Refusal } from './refusal.mjs';
 
 /**
- * Node 24.2 is the first with `import.meta.main`.
+ * The oldest Node is the one that `findNode` downloads.
  * @param {string} version as `node --version` says it
  */
 function isNewEnough(version) {
   const [major = 0, minor = 0] = version.slice(1).split('.').map(Number);
-  return major > 24 || (major === 24 && minor >= 2);
+  return major > 26 || (major === 26 && minor >= 10);
 }
 
 /** The path of the program. Throws a Refusal that says how to get it. */
@@ -27,11 +27,10 @@ export function findNode(running = process.version) {
   );
 }
 
-/** A Node from conda-forge with another major version than that of `findNode`. */
-export function secondNode(running = process.version) {
-  const { nodejs, 'nodejs-26': newer } = versions.prebuilt;
-  const version = versionOf(findNode(running)).startsWith('v24.') ? newer : nodejs;
-  return nodeOfConda(version, `Node ${version} is needed too: unpack it into ${folderOf(version)}`);
+/** The major version of Node that the images of earlier releases have. With Node 26, they cannot reach a member by TLS. */
+export function nodeOfEarlierReleases() {
+  const version = versions.prebuilt['nodejs-24'];
+  return nodeOfConda(version, `Earlier releases need Node ${version}: unpack it into ${folderOf(version)}`);
 }
 
 /** @param {string} node */
@@ -39,7 +38,7 @@ function versionOf(node) {
   return spawnSync(node, ['--version'], { encoding: 'utf8' }).stdout ?? '';
 }
 
-const nodeTooOldMessage = `Node 24.2 or newer is needed, this is ${process.version}: install it from https://nodejs.org/en/download`;
+const nodeTooOldMessage = `Node 26.10 or newer is needed, this is ${process.version}: install it from https://nodejs.org/en/download`;
 
 /** @param {string} version */
 const folderOf = (version) => join(cacheFolder(), 'node', version);

@@ -4,11 +4,11 @@ import { isVersionAtLeast } from '../../src/etcd/versions.ts';
 import type { Content } from '../build/oci.ts';
 import { baseOfDockerfile } from './base.ts';
 
-/** Has the security fixes for HTTP/2, TLS with pre-shared keys, and PEM. */
-const oldestPublishedNode = '24.24.0';
+/** The release of December 2026, when Node fixed faults in HTTP/2, TLS with pre-shared keys, and PEM. */
+const oldestPublishedNode = '26.15.0';
 
 /**
- * The version of the Node in these layers, such as v24.24.0. Read from the program, which has it in a text for
+ * The version of the Node in these layers, such as v26.15.0. Read from the program, which has it in a text for
  * debuggers: an image for another system or processor cannot run here.
  */
 export function nodeVersionIn(layers: readonly Content[]): string | undefined {

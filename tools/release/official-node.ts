@@ -11,7 +11,7 @@ import { messageOf } from './pull.ts';
 
 /** A download from nodejs.org: an archive with the Node.js binary, or the binary itself. */
 export interface OfficialFile {
-  /** Such as v24.24.0. */
+  /** Such as v26.15.0. */
   readonly version: string;
   /** Relative to the folder of that version. */
   readonly path: string;

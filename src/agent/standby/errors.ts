@@ -117,8 +117,10 @@ export const toMemberError = (error: unknown, who = 'A member of the standby'): 
  * Whether the source is another cluster, or went back in time. Such a halt ends by itself when the right source answers
  * again.
  */
-export const isWrongSourceHalt = (error: unknown): error is HaltError =>
-  error instanceof HaltError && ['OtherCluster', 'LowerRevision', 'LowerTerm'].includes(error.why);
+export const isWrongSourceHalt = (error: unknown): error is HaltError & { why: (typeof wrongSourceCauses)[number] } =>
+  error instanceof HaltError && wrongSourceCauses.some((why) => why === error.why);
+
+const wrongSourceCauses = ['OtherCluster', 'LowerRevision', 'LowerTerm'] as const;
 
 /**
  * The error that halts replication if the source has possibly gone back in time. It is reported in place of Compacted

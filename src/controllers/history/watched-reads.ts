@@ -32,23 +32,12 @@ export class WatchedReadCache {
   }
 
   readerFor(namespace: string): CachedRead {
-    return this.#isWatching() ? (kind, about, read) => this.read(namespace, kind, about, read) : uncachedRead;
+    return this.#isWatching() ? (kind, about, read) => this.#read(namespace, kind, about, read) : uncachedRead;
   }
 
-  // Node 24.2 cannot strip the overload of a method with `#`.
-  private read<T extends object>(
-    namespace: string,
-    kind: Kind<KubeObject>,
-    about: string,
-    read: () => Promise<T>,
-  ): Promise<T>;
+  #read<T extends object>(namespace: string, kind: Kind<KubeObject>, about: string, read: () => Promise<T>): Promise<T>;
 
-  private read(
-    namespace: string,
-    { kind }: Kind<KubeObject>,
-    about: string,
-    read: () => Promise<object>,
-  ): Promise<object> {
+  #read(namespace: string, { kind }: Kind<KubeObject>, about: string, read: () => Promise<object>): Promise<object> {
     const kinds = this.#answers.get(namespace) ?? new Map<string, Map<string, Promise<object>>>();
     const answers = kinds.get(kind) ?? new Map<string, Promise<object>>();
     const known = answers.get(about);

@@ -153,25 +153,25 @@ test('the answer to a word in the wrong case has the right one', async () => {
 
 test('the rules and the operator agree on the length of any duration', async () => {
   const anyRenewBefore = fc.oneof({ weight: 3, arbitrary: fc.constantFrom('1h', '0.5d', '52w') }, anyDuration);
-  const property = fc.asyncProperty(anyDuration, anyRenewBefore, async (duration, renewBefore) => {
+  const property = fc.property(anyDuration, anyRenewBefore, async (duration, renewBefore) => {
     const whole = durationMs(duration) / 3_600_000;
     const early = durationMs(renewBefore) / 3_600_000;
     const isRight = whole >= 24 && whole <= 17_520 && early >= 1 && 2 * early <= whole;
     const answer = await answerTo(cluster({ tls: { duration, renewBefore } }));
     expect(answer.length === 0).toBe(isRight);
   });
-  await fc.assert(property, { seed: 2, numRuns: 300, unbiased: true });
+  await fc.assert(property, { seed: 2, numRuns: 300, plugins: [fc.unbiased()] });
 }, 120_000);
 
 test('the operator can follow any schedule that is stored, unless its day never comes', async () => {
   let stored = 0;
-  const property = fc.asyncProperty(anySchedule, async (text) => {
+  const property = fc.property(anySchedule, async (text) => {
     if ((await answerTo(schedule({ schedule: text }))).length > 0) return;
     stored += 1;
     const onEachDay = text.split(' ').with(2, '*').join(' ');
     expect(isValidSchedule(text) || isValidSchedule(onEachDay)).toBe(true);
   });
-  await fc.assert(property, { seed: 3, numRuns: 400, unbiased: true });
+  await fc.assert(property, { seed: 3, numRuns: 400, plugins: [fc.unbiased()] });
   expect(stored).toBeGreaterThan(200);
 }, 120_000);
 

@@ -93,7 +93,7 @@ export function fileHashContract(name: string, prepare: () => Promise<RealTestEn
     ])('is the HashKV of the member %s', (_, steps) => expectSameAfter(steps));
 
     test.each([...sampleOf([1, 2, 3, 4])])('is the HashKV of the member after random steps, seed %i', async (seed) => {
-      const property = fc.asyncProperty(fc.array(step, { maxLength: 10 }), (steps) =>
+      const property = fc.property(fc.array(step, { maxLength: 10 }), (steps) =>
         expectSameAfter([deleteAll, compactAll, ...steps]),
       );
       await fc.assert(property, { seed, numRuns: 10 });

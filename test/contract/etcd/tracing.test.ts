@@ -6,7 +6,7 @@
  */
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
-import { createSecureServer, createServer } from 'node:http2';
+import { createSecureServer, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, describe, expect, test } from '@jest/globals';
@@ -23,7 +23,7 @@ afterEach(() => env.close());
 async function startCollector(certificate?: BuiltCertificate) {
   const listener = certificate ? createSecureServer({ cert: certificate.pem, key: certificate.key }) : createServer();
   const heard = { text: '' };
-  listener.on('stream', (stream, headers) => {
+  listener.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
     const answer = async (): Promise<void> => {
       const body = (await buffer(stream)).toString('latin1');
       heard.text += `${headers[':path'] ?? ''} ${body}`;

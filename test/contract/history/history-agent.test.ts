@@ -53,7 +53,12 @@ function start(more: object = {}) {
   recording.state = undefined;
   createInterface(child.stdout).on('line', (line) => (recording.state = JSON.parse(line).history));
   const end = (signal: 'SIGTERM' | 'SIGKILL') => (child.kill(signal), ended);
-  return { end, [Symbol.asyncDispose]: async () => void (await end('SIGKILL')) };
+  return {
+    end,
+    [Symbol.asyncDispose]: async () => {
+      await end('SIGKILL');
+    },
+  };
 }
 
 test('after a kill, at most the writes of one interval and one second are missing', async () => {

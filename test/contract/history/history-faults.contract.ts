@@ -24,7 +24,12 @@ function writing(recording: Recording): AsyncDisposable {
     }
   };
   const all = Promise.all(recording.members.map(write));
-  return { [Symbol.asyncDispose]: async () => void (ending.abort(), await all) };
+  return {
+    [Symbol.asyncDispose]: async () => {
+      ending.abort();
+      await all;
+    },
+  };
 }
 
 export const writingBy = (real: Store, write: Store['write']): Store => ({

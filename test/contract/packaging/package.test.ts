@@ -116,6 +116,8 @@ function startOperator() {
       while (!log.includes(text) && child.stdout.readable) await Promise.race([once(child.stdout, 'data'), ended]);
       expect(log).toContain(text);
     },
-    [Symbol.asyncDispose]: async () => void (await stop()),
+    [Symbol.asyncDispose]: async () => {
+      await stop();
+    },
   };
 }

@@ -39,7 +39,7 @@ test('bounded pages have each key once, and exactly one shows a key that only on
   const limits = { keys: 4, bytes: 600, countedKeys: 6 };
   const differing = async (pages: readonly KeyPage[]) =>
     (await Promise.all(pages.map((page) => hasSamePage(source, page)))).filter((isSame) => !isSame).length;
-  const property = fc.asyncProperty(anyPuts, anyPut, async (puts, change) => {
+  const property = fc.property(anyPuts, anyPut, async (puts, change) => {
     const write = (member: typeof source, all: typeof puts) =>
       member.call().sendUnary(KV.method.txn, { success: all.map((requestPut) => ({ requestPut })) });
     for (const move of [newest, oldest]) await move.callAsRoot('kv/deleterange', { key: 'AA==', range_end: 'AA==' });

@@ -33,7 +33,11 @@ describe('an earlier attempt', () => {
     await move.fence('first');
     const at = { host: move.env.place('stale').host, key: feederKey };
     const stale = move.spawnFeeder({ kind: 'Feed', number: 0, source: { urls: [network.url] }, host: at.host });
-    await using _ = { [Symbol.asyncDispose]: async () => void (await stale.kill('SIGKILL')) };
+    await using _ = {
+      [Symbol.asyncDispose]: async () => {
+        await stale.kill('SIGKILL');
+      },
+    };
     const { run } = await move.until(() => feederClient.state(at));
     await feederClient.order(at, { kind: 'TakeBack', ...move.switchOrderFields('first'), run });
     await move.takeBack('first');

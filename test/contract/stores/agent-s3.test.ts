@@ -5,6 +5,8 @@
  * @level core
  * @builds versitygw
  */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { failureAnswer } from '../../../src/agent/failure.ts';
@@ -17,7 +19,6 @@ import { s3Error, startS3TestEnv } from '../../support/environments/s3.ts';
 import { task as example, snapshotToolsWith } from '../../support/builders/snapshot-task.ts';
 import { openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from './outages.contract.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 let env: FaultyTestEnv;
 let tools: SnapshotTools;
@@ -39,7 +40,7 @@ async function take(): Promise<string> {
 }
 
 async function download(manifest: string): Promise<AgentAnswer> {
-  await using volume = await temporaryFolder('agent-s3-');
+  await using volume = await mkdtempDisposable(join(tmpdir(), 'agent-s3-'));
   const place = { folder: join(volume.path, 'restore'), dataDir: join(volume.path, 'data') };
   const member = { version: '3.6.16', quota: 1 << 30, acceptsAuth: false };
   const fetch: FetchTask = { kind: 'Fetch', destination: task.destination, manifest, ...member, ...place };

@@ -121,7 +121,7 @@ export function usageContract(minor: Minor, numRuns: number): void {
     test('is empty in a new cluster', () => expectSameAsRead(''));
 
     test('has the counts and bytes of a plain read after random writes', async () => {
-      const property = fc.asyncProperty(steps, fc.constantFrom('', '', '/a/'), async (all, prefix) => {
+      const property = fc.property(steps, fc.constantFrom('', '', '/a/'), async (all, prefix) => {
         await remove('\0', '\0');
         await compact();
         for (const step of all) {

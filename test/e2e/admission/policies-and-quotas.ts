@@ -126,9 +126,9 @@ const nodeNames: Scenario = {
     await applyCluster(run, 'etcd', { ...spec, version: v36 });
     await waitUntilSettled(run, 'etcd');
     const [{ spec: { nodeName: name = '' } = {} } = {}] = await memberPods(run, 'etcd');
-    run.atEnd(
-      async () => void (await run.api.patch(nodeKind, { name }, { spec: { unschedulable: false, taints: [] } })),
-    );
+    run.atEnd(async () => {
+      await run.api.patch(nodeKind, { name }, { spec: { unschedulable: false, taints: [] } });
+    });
     const taints = [{ key: 'example.com/closed', effect: 'NoSchedule' }];
     await run.api.patch(nodeKind, { name }, { spec: { unschedulable: true, taints } });
     await applyCluster(run, 'etcd', { ...spec, version: v37 });

@@ -46,7 +46,9 @@ export const operatorReplicas: Scenario = {
 
 async function threeReplicas(run: ScenarioRun): Promise<Lease> {
   const scale = (n: number) => run.kubectl(['scale', 'deployment/etcd-operator', `--replicas=${n}`, ...ofOperator]);
-  run.atEnd(async () => void (await scale(2)));
+  run.atEnd(async () => {
+    await scale(2);
+  });
   await scale(3);
   return shared(run);
 }
@@ -64,7 +66,9 @@ async function createTeams(run: ScenarioRun, lease: Lease): Promise<readonly Sce
   const chosen = [...Map.groupBy(names, (name) => replicaOwning(lease, name)).values()].flatMap((its) =>
     its.slice(0, 2),
   );
-  run.atEnd(async () => void (await Promise.all(chosen.map((name) => removeNamespace(run.api, name)))));
+  run.atEnd(async () => {
+    await Promise.all(chosen.map((name) => removeNamespace(run.api, name)));
+  });
   return Promise.all(
     chosen.map(async (namespace) => {
       const team = { ...run, namespace };

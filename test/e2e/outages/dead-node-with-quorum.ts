@@ -38,7 +38,9 @@ export const nodeDead: Scenario = {
     assertInvariant(!/recover-?quorum/i.test(before), `the action names the recovery first: ${action}`);
 
     await run.kubectl(taint.split(' '));
-    run.atEnd(async () => void (await run.kubectl(`${taint}-`.split(' '))));
+    run.atEnd(async () => {
+      await run.kubectl(`${taint}-`.split(' '));
+    });
     const taintedAt = performance.now();
     await writer.waitForWrites(20);
     run.logProgress(`writes are back ${((performance.now() - taintedAt) / 1000).toFixed(1)} s after the taint`);

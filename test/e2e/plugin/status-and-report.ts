@@ -1,6 +1,6 @@
 // The kubectl plugin, as a user runs it: it asks about a cluster with TLS, and its report has no secret.
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, mkdtempDisposable, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -25,8 +25,15 @@ export const releasedPlugin: Scenario = {
   name: 'plugin-released',
   level: 'full',
   group: 'namespace',
-  run: (run) => usePlugin(run, (folder) => buildPlugin(ownPlatform(), folder)),
+  run: (run) => usePlugin(run, buildReproducibly),
 };
+
+async function buildReproducibly(folder: string): Promise<void> {
+  await using other = await mkdtempDisposable(join(tmpdir(), 'etcdc-'));
+  for (const each of [folder, other.path]) await buildPlugin(ownPlatform(), each);
+  const programIn = (each: string) => readFile(join(each, 'kubectl-etcdc'));
+  assertInvariant((await programIn(folder)).equals(await programIn(other.path)), 'two builds of the plugin differ');
+}
 
 export const fromSources = (folder: string) =>
   writeScript(join(folder, 'kubectl-etcdc'), `exec "${process.execPath}" "${checkout}src/plugin/main.ts" "$@"`);

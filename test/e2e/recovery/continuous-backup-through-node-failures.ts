@@ -85,7 +85,9 @@ export const historyNodes: Scenario = {
 const forAgents = 'etcdoperator.dev/e2e-agents';
 
 async function allowAgents(run: ScenarioRun, node: string): Promise<void> {
-  run.atEnd(async () => void (await run.kubectl(['label', 'node', node, `${forAgents}-`])));
+  run.atEnd(async () => {
+    await run.kubectl(['label', 'node', node, `${forAgents}-`]);
+  });
   await run.kubectl(['label', 'node', node, `${forAgents}=yes`]);
 }
 

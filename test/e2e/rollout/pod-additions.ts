@@ -28,7 +28,7 @@ export const podAdditions: Scenario = {
   group: 'namespace',
   async run(run) {
     const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });
-    await createSecret(run, 'jwt', { 'key.pem': String(key) });
+    await createSecret(run, 'jwt', { 'key.pem': key });
     await createSecret(run, 'login', { password: 'the-password' });
     await applyCluster(run, 'etcd', withKeyIn('jwt'));
     await waitUntilSettled(run, 'etcd');

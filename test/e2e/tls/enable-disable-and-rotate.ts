@@ -72,8 +72,9 @@ export const tlsOff: Scenario = {
     }),
 };
 
-const forEachSize = async (run: (name: string, size: number) => Promise<void>): Promise<void> =>
-  void (await Promise.all([run('three', 3), run('one', 1)]));
+const forEachSize = async (run: (name: string, size: number) => Promise<void>): Promise<void> => {
+  await Promise.all([run('three', 3), run('one', 1)]);
+};
 
 interface Goal {
   readonly size: number;

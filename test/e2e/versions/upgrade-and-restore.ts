@@ -52,7 +52,9 @@ export const upgradeAndRestore: Scenario = {
 
     const { time, written } = await timeBeforeMistake(run, writer);
     // The restore drops the later writes on purpose, so the final check of the writer must not look for them.
-    run.atEnd(async () => void (await writer.stopUnverified()));
+    run.atEnd(async () => {
+      await writer.stopUnverified();
+    });
     await restoreInPlace(run, pointInTime(run, time));
     await waitUntilSettled(run, 'etcd');
     const later = await eachClientWrites(run, writer);

@@ -62,8 +62,8 @@ const story: fc.Arbitrary<Story> = fc.record({
     .map((faults) => faults.flat().toSorted((a, b) => a.fromDay - b.fromDay)),
 });
 
-export function storyOf(seed: number): Story {
-  const [found] = fc.sample(story, { seed, numRuns: 1, unbiased: true });
+export async function storyOf(seed: number): Promise<Story> {
+  const [found] = await fc.sample<Story>(story, { seed, numRuns: 1, plugins: [fc.unbiased()] });
   if (found === undefined) throw new Error('no story');
   return found;
 }

@@ -7,7 +7,7 @@ import { storyOf } from './story.ts';
 const seeds = Array.from({ length: runsAllCases ? 30 : 3 }, (_, index) => index + 1);
 
 test.each([...sampleOf(seeds)])('all invariants hold with seed %i', async (seed) => {
-  expect(await play(storyOf(seed))).toBeUndefined();
+  expect(await play(await storyOf(seed))).toBeUndefined();
 });
 
 test('clocks that are all behind for some hours delete no recent writes', async () => {

@@ -124,6 +124,6 @@ export function buildCertificate(name: string, wishes: CertificateOptions): Buil
     der(0xa3, sequence(...extensions)),
   );
   const whole = sequence(signed, algorithm, der(0x03, [0], sign(hash, signed, { key: issuer.privateKey, ...options })));
-  const key = keys.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+  const key = keys.privateKey.export({ type: 'pkcs8', format: 'pem' });
   return { ...keys, subject, pem: new X509Certificate(whole).toString(), key };
 }

@@ -28,7 +28,7 @@ export async function specialCertificate(
     signingAlgorithm: algorithm,
     extensions,
   });
-  const key = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString();
+  const key = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' });
   return { certificate: `${issued.toString('pem')}\n`, key };
 }
 

@@ -23,10 +23,10 @@ const text = fc.oneof(
  * Strings full of special characters, to test quoting. They are the same in each run, and one process of a shell or of
  * kubectl can read them all.
  */
-export const untrustedTexts = (count: number): readonly string[] => [
+export const untrustedTexts = async (count: number): Promise<readonly string[]> => [
   ...characters,
   ...phrases,
-  ...fc.sample(text, { seed: 1, numRuns: count }),
+  ...(await fc.sample(text, { seed: 1, numRuns: count })),
 ];
 
 /** Matches a character that a terminal interprets instead of printing, except line feeds and tabs. */

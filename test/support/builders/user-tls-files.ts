@@ -62,7 +62,7 @@ const rsaCertificate = serverCertificate({ keys: rsa(2048) });
 /** The `EC PARAMETERS` PEM block for P-256, which OpenSSL writes before a key. */
 const ecParametersPEM = '-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n';
 /** The test server certificate's private key as SEC 1 PEM (`EC PRIVATE KEY`). */
-const sec1 = leaf.privateKey.export({ type: 'sec1', format: 'pem' }).toString();
+const sec1 = leaf.privateKey.export({ type: 'sec1', format: 'pem' });
 /** Exports the test server certificate's private key as PEM, encrypted with a passphrase. */
 const encryptedKey = (type: 'pkcs8' | 'sec1') =>
   leaf.privateKey.export({ type, format: 'pem', cipher: 'aes-256-cbc', passphrase: 'secret' });

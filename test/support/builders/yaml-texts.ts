@@ -28,10 +28,10 @@ const numeric = fc.string({ unit: fc.constantFrom(...Array.from('0017_.+-eExXoOb
  */
 export const yamlTexts: readonly string[] = [
   ...keywords,
-  ...fc.sample(numeric, { seed: 1, numRuns: 3_000 }),
-  ...untrustedTexts(1_000),
+  ...(await fc.sample(numeric, { seed: 1, numRuns: 3_000 })),
+  ...(await untrustedTexts(1_000)),
   // Long ones are folded.
-  ...untrustedTexts(200).map((text) => `a ${text} `.repeat(30)),
+  ...(await untrustedTexts(200)).map((text) => `a ${text} `.repeat(30)),
 ];
 
 /** One single-entry map for each YAML test string, with the string as the value, and its beginning as the key. */

@@ -90,6 +90,6 @@ async function issueLikeKamaji(authorities: string, key: string): Promise<Files>
   return {
     'ca.crt': authorities,
     'tls.crt': certificate.toString('pem'),
-    'tls.key': KeyObject.from(keys.privateKey).export({ type: 'pkcs1', format: 'pem' }).toString(),
+    'tls.key': KeyObject.from(keys.privateKey).export({ type: 'pkcs1', format: 'pem' }),
   };
 }

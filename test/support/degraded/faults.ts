@@ -133,7 +133,9 @@ async function dropPackets(run: ScenarioRun, pod: MemberPod, description: string
     description,
     hits: async () =>
       [...(await nft(`list ${table}`)).matchAll(/packets (\d+)/g)].reduce((sum, [, count]) => sum + Number(count), 0),
-    end: async () => void (await nft(`delete ${table}`)),
+    end: async () => {
+      await nft(`delete ${table}`);
+    },
   });
 }
 

@@ -156,7 +156,9 @@ export const etcdSituations: readonly Situation[] = [
   },
   {
     title: 'a learner that another tool added',
-    happens: async (s) => void (await addByHand(s)),
+    happens: async (s) => {
+      await addByHand(s);
+    },
     until: 'ForeignLearner',
   },
   {

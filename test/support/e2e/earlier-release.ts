@@ -7,8 +7,10 @@ import type { Report } from '../../../tools/build/binaries.ts';
 import { moveIntoCache, touchAndPrune } from '../../../tools/build/cache.ts';
 import { cacheFolder, checkout, versions } from '../../../tools/build/catalog.mjs';
 import { runStreaming } from '../../../tools/build/command.ts';
+import { hasPrebuilt } from '../../../tools/build/conda.mjs';
 import { writeOperatorImage } from '../../../tools/build/images.ts';
 import { exec } from '../../../tools/cluster/exec.ts';
+import { nodeOfEarlierReleases } from '../../../tools/preflight/node.mjs';
 
 /** The images and manifests that install an earlier release of the operator, for upgrade tests. */
 export interface EarlierRelease {
@@ -31,12 +33,14 @@ export async function prepareEarlierRelease(
   const folder = await buildEarlierRelease(report, release);
   // Not the tag of this checkout, so the agents of each operator run the image of that operator.
   const image = `etcdoperator.dev/etcd-operator:${release}`;
-  const operator = await writeOperatorImage(image, async (target) => {
+  const copyBundle = async (target: string) => {
     await cp(join(folder, 'bundle'), target, { recursive: true });
     // Earlier bundles lack this folder.
     await mkdir(join(target, 'packages'), { recursive: true });
     return [];
-  });
+  };
+  const node = hasPrebuilt() ? nodeOfEarlierReleases() : process.execPath;
+  const operator = await writeOperatorImage(image, copyBundle, node);
   return { image, archives: [operator, join(folder, 'etcd.tar')], manifests: join(folder, 'manifests') };
 }
 

@@ -45,7 +45,9 @@ export async function startAzureTestEnv(): Promise<AzureTestEnv> {
     wrong: { accountKey: Buffer.from('another key').toString('base64') },
     cleans: false,
     stop: server.stop,
-    close: async () => void (await Promise.all([proxy.close(), server.close()])),
+    close: async () => {
+      await Promise.all([proxy.close(), server.close()]);
+    },
     proxy,
     container: containerClient,
     isPart: ({ url }) => /comp=block(&|$)/.test(url),

@@ -119,7 +119,9 @@ export function fakeTestEnv(version: string): TestEnv {
       etcd.fill(place.host, keys === 'one key' ? { live: Math.floor(full / 10), old: full } : { live: full, old: 0 });
       await etcd.write(place, 'filling').catch(() => undefined);
     },
-    write: async (place, key) => void (await etcd.write(place, key)),
+    write: async (place, key) => {
+      await etcd.write(place, key);
+    },
     compact: async (place, revision) => etcd.compact(place, revision),
     async damage(place, key) {
       diskOf(place).damage = key;

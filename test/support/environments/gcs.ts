@@ -67,7 +67,9 @@ export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
       front.reset();
       return server.stop();
     },
-    close: async () => void (await Promise.all([proxy, front, metadata, server].map((each) => each.close()))),
+    close: async () => {
+      await Promise.all([proxy, front, metadata, server].map((each) => each.close()));
+    },
     proxy,
     metadata,
     port: front.port,

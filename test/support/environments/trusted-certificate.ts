@@ -3,9 +3,6 @@ import tls from 'node:tls';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 
-/** Whether `trustedCertificate` works. It needs Node 24.5. */
-export const canTrustCertificates = Object.hasOwn(tls, 'setDefaultCACertificates');
-
 /** Issues a certificate for a server on loopback, from a new CA that it adds to the default CAs of this process. */
 export async function trustedCertificate(): Promise<KeyPair> {
   const lifetime = { startsAt: Date.now() - 60_000, endsAt: Date.now() + 86_400_000 };

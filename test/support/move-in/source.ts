@@ -39,7 +39,9 @@ export async function startExternalEtcd(
     etcd.kill('SIGKILL');
     return etcd.exited;
   };
-  run.atEnd(async () => void (await stop()));
+  run.atEnd(async () => {
+    await stop();
+  });
   const metadata = { name: 'etcd', namespace };
   await api.create(serviceKind, { metadata, spec: { ports: [{ name: 'client', port: 2379, targetPort: 2379 }] } });
   const addresses: object = {

@@ -163,7 +163,7 @@ const shopCredentials = 'shop:password-of-shop';
 /** Installs a source etcd for a migration, with the names, users, tokens and probes of Bitnami's chart. */
 export async function installLikeBitnami(run: ScenarioRun): Promise<Source> {
   await createSecret(run, 'etcd', { 'etcd-root-password': rootPassword });
-  const key = ecKeyPair('P-256').privateKey.export({ type: 'sec1', format: 'pem' }).toString();
+  const key = ecKeyPair('P-256').privateKey.export({ type: 'sec1', format: 'pem' });
   await createSecret(run, 'etcd-jwt-token', { 'jwt-token.pem': key });
   const service = `http://etcd.${run.namespace}.svc.cluster.local:2379`;
   const variables = {

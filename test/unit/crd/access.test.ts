@@ -84,7 +84,7 @@ const textsOf = (letters: readonly string[], length: number): readonly string[] 
   length === 0 ? [] : letters.flatMap((first) => [first, ...textsOf(letters, length - 1).map((rest) => first + rest)]);
 
 describe('by bytes', () => {
-  test('a range is within others exactly if each of its keys is', () => {
+  test('a range is within others exactly if each of its keys is', async () => {
     const bytes = ['\0', '\u0001', '\u00fe', '\u00ff'];
     const short = fc.constantFrom(...textsOf(bytes, 2));
     const keys = textsOf(bytes, 3).map((key) => Buffer.from(key, 'latin1'));
@@ -96,7 +96,7 @@ describe('by bytes', () => {
       if (isInside) covered += 1;
       expect(isRangeCovered(asked, others)).toBe(isInside);
     });
-    fc.assert(property, { seed: 1, numRuns: 3000 });
+    await fc.assert(property, { seed: 1, numRuns: 3000 });
     expect(covered).toBeGreaterThan(300);
   });
 
@@ -110,7 +110,7 @@ describe('by bytes', () => {
     expect(texts.filter(isWrong)).toEqual([]);
   });
 
-  test('no permission that is allowed has a key outside of the delegation', () => {
+  test('no permission that is allowed has a key outside of the delegation', async () => {
     const anyPrefix = fc.constantFrom(...textsOf(letters, 2));
     const anyText = fc.constantFrom(...texts);
     const anyForm = fc.constantFrom('prefix', 'key', 'range');
@@ -125,7 +125,7 @@ describe('by bytes', () => {
       for (const range of permissions.map((each) => permissionRangeOf(each)))
         expect(texts.filter((text) => has(range, Buffer.from(text)) && !text.startsWith(prefix))).toEqual([]);
     });
-    fc.assert(property, { seed: 2, numRuns: 3000 });
+    await fc.assert(property, { seed: 2, numRuns: 3000 });
     expect(granted).toBeGreaterThan(50);
   });
 });

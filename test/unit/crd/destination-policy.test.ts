@@ -66,10 +66,10 @@ describe('a restriction', () => {
     expect(isAllowed(location)).toBe(expected);
   });
 
-  test('allows no name that a file system resolves to a place outside of the prefix', () => {
+  test('allows no name that a file system resolves to a place outside of the prefix', async () => {
     const part = fc.constantFrom('team', '..', '.', '', 'a', '...');
     const names = fc.array(part, { minLength: 1, maxLength: 5 }).map((parts) => `team/${parts.join('/')}/a.json`);
-    fc.assert(
+    await fc.assert(
       fc.property(names, (manifest) => !isAllowed({ manifest }) || posix.normalize(manifest).startsWith('team/')),
       { seed: 55, numRuns: 500 },
     );

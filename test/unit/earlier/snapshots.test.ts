@@ -1,6 +1,7 @@
 // Snapshots of format 1 still open. The agent of version 0.1.0 took them of a member with etcd 3.6.16.
 import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { fetchSnapshot } from '../../../src/agent/fetch-snapshot.ts';
@@ -9,7 +10,6 @@ import { restorePaths } from '../../../src/etcd/restore.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 import { openStore } from '../../../src/stores/open.ts';
 import { releasedPath } from '../../support/released.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
 
@@ -18,7 +18,7 @@ test.each([
   ['an encrypted snapshot', { manifest: 'prod/etcd/encrypted_1a2b3c4d_20261218T040000Z.json' }, 'encrypted'],
   ['the newest snapshot of a cluster', { cluster: { namespace: 'prod', name: 'etcd' } }, 'encrypted'],
 ])('%s gives its whole database', async (_, which, name) => {
-  await using volume = await temporaryFolder('earlier-');
+  await using volume = await mkdtempDisposable(join(tmpdir(), 'earlier-'));
   const task: FetchTask = {
     kind: 'Fetch',
     destination,

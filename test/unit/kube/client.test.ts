@@ -116,7 +116,7 @@ describe('requests', () => {
     await kube.patch(configMapKind, at, {});
     expect(await notOlderThan()).toBe('12');
     answer = (_, response) => response.end(`${JSON.stringify({ type: 'MODIFIED', object: changed('14') })}\n`);
-    for await (const event of kube.watch(configMapKind, { signal: AbortSignal.timeout(5_000) })) void event;
+    await Array.fromAsync(kube.watch(configMapKind, { signal: AbortSignal.timeout(5_000) }));
     expect(await notOlderThan()).toBe('14');
     await kube.delete(configMapKind, at, 'some-uid');
     expect([await notOlderThan(), await notOlderThan()]).toEqual([null, '14']);
@@ -296,7 +296,7 @@ describe('watches', () => {
   test('one whose signal fires before the server has answered ends at once', async () => {
     const stop = new AbortController();
     answer = () => stop.abort();
-    for await (const event of kube.watch(configMapKind, { namespace: 'n', signal: stop.signal })) void event;
+    await Array.fromAsync(kube.watch(configMapKind, { namespace: 'n', signal: stop.signal }));
     expect(stop.signal.aborted).toBe(true);
   });
 

@@ -6,9 +6,9 @@ import { ListSplitter } from '../../../src/kube/list-stream.ts';
 const text = fc.string({ unit: fc.constantFrom('"', '\\', '[', ']', '{', '}', ',', 'ä', '😀', '\n', 'a') });
 const object = fc.dictionary(text, fc.oneof(text, fc.jsonValue()), { noNullPrototype: true });
 
-test('any list gives its items and its other fields, in any chunks, layout and order of fields', () => {
+test('any list gives its items and its other fields, in any chunks, layout and order of fields', async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(object), object, sizes, fc.boolean(), fc.nat(2), (items, metadata, steps, isFirst, indent) => {
       const json = JSON.stringify(isFirst ? { items, metadata } : { metadata, items }, undefined, indent);
       const bytes = Buffer.from(json);

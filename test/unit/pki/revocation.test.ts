@@ -10,12 +10,12 @@ const authority = await issueAuthority('CA', { startsAt: 0, endsAt: 1_000_000 })
 test('the one list has the entries of all, whatever their numbers are', async () => {
   const serial = fc.nat(2 ** 30 - 1).map((n) => (0x1000_0000 + n).toString(16));
   const anyList = fc.oneof(fc.constant([]), fc.uniqueArray(serial, { maxLength: 38, size: 'max' }));
-  const property = fc.asyncProperty(fc.array(anyList, { minLength: 1, maxLength: 3 }), async (serials) => {
+  const property = fc.property(fc.array(anyList, { minLength: 1, maxLength: 3 }), async (serials) => {
     const lists = await Promise.all(serials.map((each) => issueRevocationList(authority, 0, each)));
     const read = await readRevocationLists(Buffer.from(lists.map(revocationListPEM).join('')));
     expect(revokedSerialsIn(read)).toEqual(serials.flat());
   });
-  await fc.assert(property, { seed: 1, numRuns: 20, unbiased: true });
+  await fc.assert(property, { seed: 1, numRuns: 20, plugins: [fc.unbiased()] });
 });
 
 const short = await issueRevocationList(authority, 0, ['1234']);
@@ -38,7 +38,7 @@ test('a list is refused if a tag or a length in any of its entries is damaged', 
   const entryBytes = 49;
   const first = list.indexOf(Buffer.from('302f02107f', 'hex'));
   const headers = [0, 1, 2, 3, 20, 21, 35, 36, 37, 38, 39, 40, 44, 45];
-  const property = fc.asyncProperty(fc.nat(49), fc.constantFrom(...headers), fc.nat(254), async (entry, at, by) => {
+  const property = fc.property(fc.nat(49), fc.constantFrom(...headers), fc.nat(254), async (entry, at, by) => {
     const damaged = Buffer.from(list);
     const position = first + entry * entryBytes + at;
     damaged.writeUInt8(list.readUInt8(position) ^ (by + 1), position);

@@ -51,7 +51,7 @@ test('CAs keep their text if Go reads it', () => {
   expect(written(rootCA.pem.replaceAll(/^/gm, '  '))).toBe(rootCA.pem);
 });
 
-test('each changed byte gives plain PEM or a cause', () => {
+test('each changed byte gives plain PEM or a cause', async () => {
   const { raw } = new X509Certificate(leaf.pem);
   const property = fc.property(fc.nat(), fc.nat(255), (offset, byte) => {
     const changed = (bytes: Buffer) => Buffer.from(bytes.with(offset % bytes.length, byte));
@@ -64,10 +64,10 @@ test('each changed byte gives plain PEM or a cause', () => {
     for (const result of given.map((each) => read(each)))
       expect(result).toEqual('why' in result ? { why: expect.stringMatching(/^.+$/) } : { found: plain });
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-test('DER is read as it was written, and not if it is cut off', () => {
+test('DER is read as it was written, and not if it is cut off', async () => {
   const anyContent = fc.tuple(fc.nat(600), fc.nat(255)).map(([length, byte]) => Buffer.alloc(length, byte));
   const anyElements = fc.array(fc.record({ tag: fc.nat(30), content: anyContent }), { minLength: 1, maxLength: 4 });
   const anyOID = fc.tuple(fc.nat(2), fc.nat(39), fc.nat(200), fc.nat(1_000_000)).map((arcs) => arcs.join('.'));
@@ -77,5 +77,5 @@ test('DER is read as it was written, and not if it is cut off', () => {
     expect(parseDER(bytes.subarray(0, -1))).toEqual([]);
     expect(oidOf(parseDER(objectIdentifier(dotted))[0])).toBe(dotted);
   });
-  fc.assert(property, { seed: 2, numRuns: 300 });
+  await fc.assert(property, { seed: 2, numRuns: 300 });
 });

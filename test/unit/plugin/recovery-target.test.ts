@@ -103,30 +103,33 @@ function outcomeOf(text: string, clock: LocalClock): unknown {
   }
 }
 
-test.each(zones)('in %s, each time reads back as it is shown. Without its offset, it never is another time', (zone) => {
-  const clock = clockIn(zone);
-  // The days on which these zones change their clocks.
-  const days = ['03-08', '03-29', '04-04', '09-06', '10-03', '10-25', '11-01'];
-  const property = fc.property(fc.constantFrom(...days), fc.nat(30 * 3_600_000), (day, ms) => {
-    const time = Date.parse(`2026-${day}T00:00:00Z`) + ms;
-    const text = formatLocalTime(time, clock);
-    const moment = { target: 'Time', time };
-    expect([parseRecoveryTarget(text, clock), parseRecoveryTarget(formatExactUTC(time), clock)]).toEqual([
-      moment,
-      moment,
-    ]);
-    const outcome = outcomeOf(text.replace(/ \S+$/, ''), clock);
-    expect(outcome).toEqual(typeof outcome === 'string' ? expect.stringContaining(`'${text}'`) : moment);
-  });
-  fc.assert(property, { seed: zones.indexOf(zone), numRuns: 200 });
-});
+test.each(zones)(
+  'in %s, each time reads back as it is shown. Without its offset, it never is another time',
+  async (zone) => {
+    const clock = clockIn(zone);
+    // The days on which these zones change their clocks.
+    const days = ['03-08', '03-29', '04-04', '09-06', '10-03', '10-25', '11-01'];
+    const property = fc.property(fc.constantFrom(...days), fc.nat(30 * 3_600_000), (day, ms) => {
+      const time = Date.parse(`2026-${day}T00:00:00Z`) + ms;
+      const text = formatLocalTime(time, clock);
+      const moment = { target: 'Time', time };
+      expect([parseRecoveryTarget(text, clock), parseRecoveryTarget(formatExactUTC(time), clock)]).toEqual([
+        moment,
+        moment,
+      ]);
+      const outcome = outcomeOf(text.replace(/ \S+$/, ''), clock);
+      expect(outcome).toEqual(typeof outcome === 'string' ? expect.stringContaining(`'${text}'`) : moment);
+    });
+    await fc.assert(property, { seed: zones.indexOf(zone), numRuns: 200 });
+  },
+);
 
-test('any text gives a moment that has come, or a refusal', () => {
+test('any text gives a moment that has come, or a refusal', async () => {
   const pieces = '10|999999|0|:15|:| | |ago|m|h|w|yesterday|2026-12-26|0000-00-00|T|Z|+01:00|-|.|pm|a/b|an '.split('|');
   const property = fc.property(fc.string({ unit: fc.constantFrom(...pieces), minLength: 1, maxLength: 5 }), (text) => {
     const outcome = outcomeOf(text, berlin);
     const { time = 0 } = { time: undefined, ...(typeof outcome === 'object' && outcome) };
     expect(time).toBeLessThanOrEqual(berlin.now);
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });

@@ -115,7 +115,7 @@ describe('connect', () => {
     expect(shellSnippet(way, ['--context=prod']).join('\n')).toMatchSnapshot();
   });
 
-  test('a Pod gets each name as it is', () => {
+  test('a Pod gets each name as it is', async () => {
     const unit = fc.constantFrom(
       'a',
       ...Array.from(`'"\`$(){}\\ !#~=*;&|<>-:%\n\t\u001B\u007F\u0085\u202E\u2028ä😀`),
@@ -126,7 +126,7 @@ describe('connect', () => {
       const form = podEnvSnippet(clusterConnectionInfo(clusterWith({ users: [{ ...report, name }] })));
       expect(parse(form.join('\n')).containers[0].env[1].value).toBe(name.split('$').join('$$'));
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });
 

@@ -21,7 +21,7 @@ const changes: readonly ((text: string) => string)[] = [
   (text) => text.replace(/.{76}/g, '$&\r\n'),
 ];
 
-test('each token is the same after each way to paste it', () => {
+test('each token is the same after each way to paste it', async () => {
   const anySignature = fc
     .uint8Array({ minLength: 32, maxLength: 32 })
     .map((bytes) => Buffer.from(bytes).toString('base64'));
@@ -32,7 +32,7 @@ test('each token is the same after each way to paste it', () => {
       expect([pasted, Object.fromEntries(parseSasToken(pasted))]).toEqual([pasted, token]);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test.each([

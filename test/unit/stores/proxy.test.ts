@@ -59,7 +59,7 @@ describe('for any input', () => {
   const textOf = (characters: string) =>
     fc.string({ unit: fc.constantFrom(...Array.from(characters)), maxLength: 32, size: 'max' });
 
-  test('a range has exactly the addresses that begin with its bits', () => {
+  test('a range has exactly the addresses that begin with its bits', async () => {
     const anyHost = fc.uint8Array({ minLength: 3, maxLength: 3 });
     const anyPrefixLength = fc.integer({ min: 8, max: 32 });
     const anyBit = fc.integer({ min: 8, max: 31 });
@@ -69,10 +69,10 @@ describe('for any input', () => {
       address.writeUInt32BE(first.readUInt32BE() ^ (1 << (31 - flipped)));
       expect(isDirect(`https://${address.join('.')}`, `${first.join('.')}/${bits}`)).toBe(flipped >= bits);
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  test('rubbish in NO_PROXY neither hides an entry nor counts as one', () => {
+  test('rubbish in NO_PROXY neither hides an entry nor counts as one', async () => {
     const property = fc.property(textOf('129f.:/[]%, -'), (rubbish) => {
       const answers = ['store.test', '10.3.4.5', '[fd12::3]'].flatMap((host) => [
         isDirect(`https://${host}`, `${rubbish},${host}`),
@@ -80,15 +80,15 @@ describe('for any input', () => {
       ]);
       expect(answers).not.toContain(false);
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  test('an encoded password arrives as it was', () => {
+  test('an encoded password arrives as it was', async () => {
     const property = fc.property(textOf('a1%@:/#? ä\\'), (password) => {
       const HTTPS_PROXY = `http://me:${encodeURIComponent(password)}@proxy`;
       const proxy = proxyFor(new URL('https://store.test'), { HTTPS_PROXY });
       expect([proxy?.host, decodeURIComponent(proxy?.password ?? '')]).toEqual(['proxy', password]);
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 });

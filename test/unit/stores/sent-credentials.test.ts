@@ -9,10 +9,7 @@ import type { Destination } from '../../../src/crd/schema/destination.ts';
 import { FaultyProxy } from '../../support/environments/faulty-proxy.ts';
 import { jsonResponse, podToken } from '../../support/environments/gcs.ts';
 import { openStoreWith } from '../../support/environments/store.ts';
-import { canTrustCertificates, trustedCertificate } from '../../support/environments/trusted-certificate.ts';
-import { testThatNeeds } from '../../support/skips.ts';
-
-const httpsTest = testThatNeeds('Node 24.5', canTrustCertificates);
+import { trustedCertificate } from '../../support/environments/trusted-certificate.ts';
 
 const environment = process.env;
 let plain: FaultyProxy;
@@ -24,7 +21,7 @@ const urlOf = (server: FaultyProxy): string => `${server === secure ? 'https' : 
 
 beforeAll(async () => {
   [plain, tokens] = [await FaultyProxy.start(), await FaultyProxy.start()];
-  secure = await FaultyProxy.start(canTrustCertificates ? await trustedCertificate() : undefined);
+  secure = await FaultyProxy.start(await trustedCertificate());
   folder = await mkdtemp(join(tmpdir(), 'sent-'));
   await writeFile(join(folder, 'token'), 'token-of-kubernetes');
 });
@@ -117,7 +114,7 @@ describe('Azure', () => {
     expect([sent.includes('SharedKey a:'), sent.includes(accountKey)]).toEqual([true, false]);
   });
 
-  httpsTest('gets the bearer token of an identity, but only over https', async () => {
+  test('gets the bearer token of an identity, but only over https', async () => {
     tokens.fault = () =>
       jsonResponse(200, { access_token: 'of-the-node', expires_in: 3600, expires_on: 4_102_444_800 });
     expect(await sentTo(secure, azure(secure))).toContain('Bearer of-the-node');
@@ -132,7 +129,7 @@ describe('GCS', () => {
     expect(plain.seen.map(({ url }) => url)).toEqual(['/storage/v1/b/other%2Fo%2Fdata%23/o/a']);
   });
 
-  httpsTest('with an external account, the Secret chooses the service for tokens', async () => {
+  test('with an external account, the Secret chooses the service for tokens', async () => {
     const account = JSON.stringify({
       type: 'external_account',
       audience: 'pool',

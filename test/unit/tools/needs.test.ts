@@ -65,7 +65,7 @@ const good: Machine = {
   root: true,
   apt: true,
   kubectl: true,
-  goVersion: 'go1.26.8',
+  goVersion: 'go1.27.5',
   places: [place('/cache', 100, 12)],
   missingPackages: [],
 };
@@ -90,9 +90,9 @@ describe('a machine', () => {
     [
       'without Go',
       { goVersion: undefined },
-      /^Go 1\.26\.0 or newer .*: `.*go\.dev\/dl\/go1\.26\.0\.(linux|darwin)-.*`$/,
+      /^Go 1\.27\.0 or newer .*: `.*go\.dev\/dl\/go1\.27\.0\.(linux|darwin)-.*`$/,
     ],
-    ['with an old Go', { goVersion: 'go1.25.9' }, /^Go 1\.26\.0 or newer is needed .* this is go1\.25\.9: /],
+    ['with an old Go', { goVersion: 'go1.26.9' }, /^Go 1\.27\.0 or newer is needed .* this is go1\.26\.9: /],
     [
       'without packages and apt-get',
       { apt: false, missingPackages: containerd },
@@ -110,13 +110,13 @@ describe('a machine', () => {
     expect(found[0]).not.toContain('\n');
   });
 
-  test.each(['go1.26.0', 'go1.26rc1', 'go1.27.1', 'go2.0'])('with %s is new enough', (goVersion) => {
+  test.each(['go1.27.0', 'go1.27rc1', 'go1.28.1', 'go2.0'])('with %s is new enough', (goVersion) => {
     expect(demo({ goVersion })).toEqual([]);
   });
 
   test('that lacks several things is told all of them, the disk first', () => {
     const found = demo({ root: false, goVersion: undefined, places: [place('/cache', 1, 12)] });
-    expect(found.map((sentence) => sentence.slice(0, 12))).toEqual(['not enough f', 'the local cl', 'Go 1.26.0 or']);
+    expect(found.map((sentence) => sentence.slice(0, 12))).toEqual(['not enough f', 'the local cl', 'Go 1.27.0 or']);
   });
 
   test('needs only kubectl against a cluster of the user', () => {
@@ -131,7 +131,7 @@ describe('a machine', () => {
     const found = (prebuilt: boolean) =>
       problems({ ...nothing, recipes: [recipeOf('helm', prebuilt)] }, { ...good, goVersion: undefined }, 'test');
     expect(found(true)).toEqual([]);
-    expect(found(false)).toEqual([expect.stringMatching(/^Go 1\.26\.0 or newer /)]);
+    expect(found(false)).toEqual([expect.stringMatching(/^Go 1\.27\.0 or newer /)]);
   });
 
   test('with a full disk and nothing else can still end its cluster', () => {

@@ -17,8 +17,8 @@ import {
   parseSchedule,
 } from '../../robustness/schedule.ts';
 
-test('a saved schedule is that of its seed, and a part of a longer one', () => {
-  fc.assert(
+test('a saved schedule is that of its seed, and a part of a longer one', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 10 }), (seed, minutes) => {
       const saved = parseSchedule(formatSchedule(drawSchedule(seed, minutes)));
       expect(saved).toEqual(drawSchedule(seed, minutes));

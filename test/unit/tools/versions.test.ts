@@ -40,12 +40,12 @@ describe('the Go modules of tools/', () => {
   });
 
   test('each module asks for the Go that the first command checks for', () => {
-    const asked = buildNames.filter((build) => !['writer', 'argo-cd'].includes(build)).map(goVersionOf);
+    const asked = buildNames.filter((build) => !['writer', 'cert-manager'].includes(build)).map(goVersionOf);
     expect(new Set(asked)).toEqual(new Set([versions.go]));
   });
 
-  test("docs/dependencies.md names the later patch of Go that Argo CD's engine asks for", () => {
-    expect(readFileSync('docs/dependencies.md', 'utf8')).toContain(`The engine needs Go ${goVersionOf('argo-cd')}`);
+  test('docs/dependencies.md names the later patch of Go that cert-manager asks for', () => {
+    expect(readFileSync('docs/dependencies.md', 'utf8')).toContain(`It needs Go ${goVersionOf('cert-manager')}`);
   });
 
   test('every program of a public module is a tool of its go.mod, so that `go mod tidy` keeps it', () => {

@@ -28,7 +28,7 @@ function asIPv6(bits: string): string {
 test.each([
   [32, asIPv4],
   [128, asIPv6],
-])('an address of %d bits keeps exactly its prefix', (size, format) => {
+])('an address of %d bits keeps exactly its prefix', async (size, format) => {
   // Many groups are zero, so that `::` appears at each position. None is ffff, the mark of a mapped address.
   const group = fc.oneof(fc.constant(0), fc.nat(0xfffe)).map((each) => each.toString(2).padStart(16, '0'));
   const address = fc.array(group, { minLength: size / 16, maxLength: size / 16 }).map((all) => all.join(''));
@@ -36,5 +36,5 @@ test.each([
     const network = bits.slice(0, length).padEnd(size, '0');
     expect(canonicalCIDR(`${format(bits)}/${length}`)).toBe(`${format(network)}/${length}`);
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

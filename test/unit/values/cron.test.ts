@@ -38,7 +38,7 @@ test.each([
   expect(times('0 2 * * *', stored)).toEqual(times('0 2 * * *', zone));
 });
 
-test('each schedule that Croner reads by itself keeps its times, also when the clocks change', () => {
+test('each schedule that Croner reads by itself keeps its times, also when the clocks change', async () => {
   const anyStart = fc.constantFrom('2026-03-29T00:30:00Z', '2026-10-25T00:45:00Z', '2026-07-01T12:00:00Z');
   let compared = 0;
   const property = fc.property(anySchedule, anyStart, (schedule, after) => {
@@ -47,7 +47,7 @@ test('each schedule that Croner reads by itself keeps its times, also when the c
     compared += 1;
     expect(nextCronTime(schedule, 'Europe/Berlin', Date.parse(after))).toBe(expected);
   });
-  fc.assert(property, { seed: 1, numRuns: 600 });
+  await fc.assert(property, { seed: 1, numRuns: 600 });
   expect(compared).toBeGreaterThan(50);
 });
 

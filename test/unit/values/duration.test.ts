@@ -25,7 +25,7 @@ test.each(['', '30', 'd', '30 days', '30 d', '30D', '1y', '6mo', '-1h', '1h1d', 
   expect(durationMs(text)).toBeNaN();
 });
 
-test('the plain spelling of any duration is as long, and has one unit of Go', () => {
+test('the plain spelling of any duration is as long, and has one unit of Go', async () => {
   const validDuration = anyDuration.filter((text) => durationMs(text) < 3e11);
   const property = fc.property(validDuration, (text) => {
     const plain = toGoDuration(text);
@@ -33,5 +33,5 @@ test('the plain spelling of any duration is as long, and has one unit of Go', ()
     expect(Number(count) * durationMs(`1${unit}`)).toBe(durationMs(text));
     expect(toGoDuration(plain)).toBe(plain);
   });
-  fc.assert(property, { seed: 1, numRuns: 1_500 });
+  await fc.assert(property, { seed: 1, numRuns: 1_500 });
 });

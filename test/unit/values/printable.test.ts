@@ -9,7 +9,7 @@ import {
 import { truncate } from '../../../src/values/sentence.ts';
 import { commandsIn, controlCharacter, untrustedTexts } from '../../support/builders/untrusted-text.ts';
 
-const texts = untrustedTexts(2_000);
+const texts = await untrustedTexts(2_000);
 
 test('no control character is left, and each text is one line', () => {
   const output = printableLines(texts);

@@ -29,13 +29,13 @@ test('samples have their labels, in the order of the page', () => {
   ]);
 });
 
-test('the search for lines finds each line with the text once', () => {
+test('the search for lines finds each line with the text once', async () => {
   const pages = fc.string({ unit: fc.constantFrom('a', 'b', '\n'), size: 'medium' });
   const property = fc.property(pages, fc.constantFrom('a', 'ab', 'aba'), (all, text) => {
     const expected = all.split(/(?<=\n)/).filter((line) => line.includes(text));
     expect(linesWith(all, text)).toBe(expected.join(''));
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test('the label of an info metric comes from the sample with the value 1', () => {
@@ -43,7 +43,7 @@ test('the label of an info metric comes from the sample with the value 1', () =>
   expect(metricLabel('', 'version', 'server')).toBeUndefined();
 });
 
-test('a page that is split into families has the same samples', () => {
+test('a page that is split into families has the same samples', async () => {
   const suffixes = ['', '_count', '_sum', '_bucket'];
   const names = ['a', 'a_b', 'b_total', 'ab'];
   const family = fc.record({
@@ -60,5 +60,5 @@ test('a page that is split into families has the same samples', () => {
     for (const name of names.flatMap((each) => suffixes.map((suffix) => `${each}${suffix}`)))
       expect(metricSamples(splitFamilies(text), name)).toEqual(metricSamples(text, name));
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

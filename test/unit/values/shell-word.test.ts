@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { shellQuote } from '../../../src/values/shell-word.ts';
 import { restrictBash, untrustedTexts } from '../../support/builders/untrusted-text.ts';
 
-const texts = untrustedTexts(2_000);
+const texts = await untrustedTexts(2_000);
 const script = `printf '%s\\0' ${texts.map(shellQuote).join(' ')}\n`;
 
 const wordsIn = (shell: string, ...setup: string[]): readonly string[] =>

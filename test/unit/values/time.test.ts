@@ -4,7 +4,7 @@ import { isJustCreated, parseTimeMs } from '../../../src/values/time.ts';
 
 const date = fc.date({ min: new Date(0), max: new Date('2100-01-01T00:00:00Z'), noInvalidDate: true });
 
-test('a time reads the same with a comma, in lower case, with more digits, and in any zone', () => {
+test('a time reads the same with a comma, in lower case, with more digits, and in any zone', async () => {
   const property = fc.property(date, fc.integer({ min: 0, max: 14 }), (time, hours) => {
     const text = time.toISOString();
     const inZone = new Date(time.getTime() + hours * 3_600_000).toISOString();
@@ -12,7 +12,7 @@ test('a time reads the same with a comma, in lower case, with more digits, and i
     const forms = [text.replace('.', ','), text.toLowerCase(), inZone.replace('Z', offset).replace('.', ',')];
     expect(forms.map(parseTimeMs)).toEqual(forms.map(() => time.getTime()));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each(['2026-01-31T10:14:59:123Z', '2026-01-31T10:14:59 5Z', '2026-01-31T10:14:59', '2026-01-31', '5', ''])(

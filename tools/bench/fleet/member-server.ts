@@ -27,7 +27,7 @@ export interface ServedMember {
  */
 export async function serveMember(served: ServedMember): Promise<() => void> {
   const at = { host: served.host, serverName: served.host };
-  const grpc = createCalls().on('stream', (stream, { ':path': path = '' }) => {
+  const grpc = createCalls().on('stream', (stream: ServerHttp2Stream, { ':path': path = '' }) => {
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined).on('data', (chunk: Buffer) => chunks.push(chunk));
     stream.on('end', () => void handleRpc(served, stream, path, Buffer.concat(chunks).subarray(prefixBytes)));

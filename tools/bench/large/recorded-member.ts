@@ -61,7 +61,13 @@ export class RecordedMember implements AsyncDisposable {
     await this.untilStored(await recording.put('started')).catch((error: unknown) =>
       stop().then(() => Promise.reject(error)),
     );
-    return { cpuSeconds: () => cpuSeconds(pid), stop, [Symbol.asyncDispose]: async () => void (await stop()) };
+    return {
+      cpuSeconds: () => cpuSeconds(pid),
+      stop,
+      [Symbol.asyncDispose]: async () => {
+        await stop();
+      },
+    };
   }
 
   /** Starts `etcdctl watch` on all keys. Its output goes to /dev/null. */

@@ -121,7 +121,8 @@ async function createConfigMap(kube: Kube, pod: Pod, name: string): Promise<void
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: podName, uid }];
   for (;;) {
     try {
-      return void (await kube.create(configMapKind, { metadata: { namespace, name, ownerReferences } }));
+      await kube.create(configMapKind, { metadata: { namespace, name, ownerReferences } });
+      return;
     } catch (error) {
       if (!(error instanceof KubeError && ['Unavailable', 'Timeout'].includes(error.code))) throw error;
       await sleep(1000);

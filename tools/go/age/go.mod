@@ -1,11 +1,11 @@
 module etcdoperator.dev/tools/age
 
-go 1.26.0
+go 1.27.0
 
 tool filippo.io/age/cmd/age
 
 require (
-	filippo.io/age v1.3.2 // indirect
+	filippo.io/age v1.4.0 // indirect
 	filippo.io/edwards25519 v1.2.0 // indirect
 	filippo.io/hpke v0.4.0 // indirect
 	filippo.io/nistec v0.0.4 // indirect

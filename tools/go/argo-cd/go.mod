@@ -1,6 +1,6 @@
 module etcdoperator.dev/tools/argo-sync
 
-go 1.26.1
+go 1.27.0
 
 require (
 	github.com/argoproj/argo-cd/gitops-engine v0.0.0-20260914071520-c9c369efcc5b

@@ -24,6 +24,13 @@ func main() {
 	}
 }
 
+// watched implements netpol.Informers.
+type watched struct{ pods, namespaces, policies cache.SharedIndexInformer }
+
+func (w watched) Pods() cache.SharedIndexInformer            { return w.pods }
+func (w watched) Namespaces() cache.SharedIndexInformer      { return w.namespaces }
+func (w watched) NetworkPolicies() cache.SharedIndexInformer { return w.policies }
+
 func run(kubeconfig, node, serviceRange string) error {
 	rest, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
@@ -31,9 +38,11 @@ func run(kubeconfig, node, serviceRange string) error {
 	}
 	client := kubernetes.NewForConfigOrDie(rest)
 	factory := informers.NewSharedInformerFactory(client, 0)
-	pods := factory.Core().V1().Pods().Informer()
-	namespaces := factory.Core().V1().Namespaces().Informer()
-	policies := factory.Networking().V1().NetworkPolicies().Informer()
+	all := watched{
+		pods:       factory.Core().V1().Pods().Informer(),
+		namespaces: factory.Core().V1().Namespaces().Informer(),
+		policies:   factory.Networking().V1().NetworkPolicies().Informer(),
+	}
 	factory.Start(nil)
 	factory.WaitForCacheSync(nil)
 
@@ -51,18 +60,9 @@ func run(kubeconfig, node, serviceRange string) error {
 		return err
 	}
 	controller, err := netpol.NewNetworkPolicyController(
-		client, config, pods, policies, namespaces, new(sync.Mutex), nil, iptables, ipsets, ranges)
+		client, config, all, new(sync.Mutex), nil, iptables, ipsets, ranges, nil)
 	if err != nil {
 		return err
-	}
-	for informer, handler := range map[cache.SharedIndexInformer]cache.ResourceEventHandler{
-		pods:       controller.PodEventHandler,
-		namespaces: controller.NamespaceEventHandler,
-		policies:   controller.NetworkPolicyEventHandler,
-	} {
-		if _, err := informer.AddEventHandler(handler); err != nil {
-			return err
-		}
 	}
 
 	// The controller blocks until its heartbeat is read.

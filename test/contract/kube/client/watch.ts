@@ -48,7 +48,7 @@ export function watchCases(tools: Tools): void {
     test('from a resourceVersion that the server has forgotten is Expired', async () => {
       const signal = AbortSignal.timeout(4_000);
       const read = async () => {
-        for await (const event of tools.kube.watch(widgets, { namespace, resourceVersion: '1', signal })) void event;
+        await Array.fromAsync(tools.kube.watch(widgets, { namespace, resourceVersion: '1', signal }));
       };
       await expect(read()).rejects.toMatchObject({ name: 'KubeError', code: 'Expired' });
     });

@@ -35,7 +35,7 @@ test('the content is that of all frames, also with padding after them', async ()
     .array(fc.oneof(dataFrame, dataFrame, skipped), { minLength: 1, maxLength: 5 })
     // A file without data is empty or truncated, depending on the version of Node.
     .filter((all) => all.some(({ isData }) => isData));
-  const property = fc.asyncProperty(frames, fc.constantFrom(0, 3, 50), chunkSize, async (all, padding, size) => {
+  const property = fc.property(frames, fc.constantFrom(0, 3, 50), chunkSize, async (all, padding, size) => {
     const found = await decompress(Buffer.concat([...all.map(({ frame }) => frame), Buffer.alloc(padding)]), size);
     expect(hash('sha1', found)).toBe(hash('sha1', Buffer.concat(all.map(({ plain }) => plain))));
   });
@@ -43,7 +43,7 @@ test('the content is that of all frames, also with padding after them', async ()
 }, 60_000);
 
 test('a truncated frame is an error', async () => {
-  const property = fc.asyncProperty(dataFrame, fc.nat(), chunkSize, async ({ frame }, cut, size) => {
+  const property = fc.property(dataFrame, fc.nat(), chunkSize, async ({ frame }, cut, size) => {
     await expect(decompress(frame.subarray(0, 8 + (cut % (frame.length - 8))), size)).rejects.toThrow('unexpected end');
   });
   await fc.assert(property, { seed: 2, numRuns: 40 });

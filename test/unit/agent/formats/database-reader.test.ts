@@ -165,7 +165,7 @@ describe('a large database', () => {
     return reader.contents().revision;
   }
 
-  test('has the revision of its last live page, wherever that is, and whatever etcd writes meanwhile', () => {
+  test('has the revision of its last live page, wherever that is, and whatever etcd writes meanwhile', async () => {
     const anyShape = fc.integer({ min: 1_000, max: 81_000 }).chain((pages) =>
       fc.record({
         pages: fc.constant(pages),
@@ -177,7 +177,7 @@ describe('a large database', () => {
       const least = BigInt(Math.max(shape.revision - behind, 0));
       expect(revisionOf(syntheticDatabase({ ...shape, pageSize: 256 }), least)).toBe(BigInt(shape.revision));
     });
-    fc.assert(property, { seed: 1, numRuns: 12, unbiased: true });
+    await fc.assert(property, { seed: 1, numRuns: 12, plugins: [fc.unbiased()] });
   });
 
   test('has its revision also if the known one is far behind, or else none', () => {

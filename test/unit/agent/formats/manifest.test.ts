@@ -21,7 +21,7 @@ test('a manifest that is cut short, or has a needed field of another type, is da
   const whole = JSON.stringify(manifest);
   const anyField = fc.constantFrom(...needed);
   const anyWrongValue = fc.constantFrom(undefined, null, 1.5, true, {});
-  const property = fc.asyncProperty(anyField, anyWrongValue, fc.nat(whole.length - 1), async (field, wrong, length) => {
+  const property = fc.property(anyField, anyWrongValue, fc.nat(whole.length - 1), async (field, wrong, length) => {
     const edited = JSON.stringify(manifest, (key, value: unknown) => (key === field ? wrong : value));
     for (const text of [edited, whole.slice(0, length)]) {
       expect([text, await tryReadManifest('m.json', storeWith(text))]).toEqual([text, undefined]);

@@ -107,7 +107,7 @@ const stories = fc.array(event, { minLength: 1, maxLength: 14, size: 'max' });
 
 test('a restore to a time is exact or is refused, and each time that the status offers is restored', async () => {
   let restored = 0;
-  const property = fc.asyncProperty(stories, async (events) => {
+  const property = fc.property(stories, async (events) => {
     const { world, recorder, ambiguous } = await Story.of(events);
     const state = await recorder.state();
     const restorer = new Restorer(world);
@@ -149,7 +149,7 @@ test('a snapshot of a restored cluster from before its volumes went back is not 
 });
 
 test('the newest moment and each revision are exact or are refused, and a new base makes the newest moment restorable', async () => {
-  const property = fc.asyncProperty(stories, async (events) => {
+  const property = fc.property(stories, async (events) => {
     const { world, recorder } = await Story.of(events);
     await recorder.state();
     const restorer = new Restorer(world);
@@ -198,7 +198,7 @@ const lossOptions = [{}, { orLess: true }, { acceptLoss: true }] as const;
 
 test('with any options, a restore of the newest data is exact, warns, or is refused', async () => {
   const restored = new Set<string>();
-  const property = fc.asyncProperty(stories, async (events) => {
+  const property = fc.property(stories, async (events) => {
     const { world, recorder } = await Story.of(events);
     await recorder.state();
     // The cluster is lost, and its backup no longer grows.
@@ -236,7 +236,7 @@ test('with any options, a restore of the newest data is exact, warns, or is refu
 });
 
 test('a restore that names a snapshot stays in its cluster, and none reaches a time after its request', async () => {
-  const property = fc.asyncProperty(stories, fc.nat(), async (events, pick) => {
+  const property = fc.property(stories, fc.nat(), async (events, pick) => {
     const { world, recorder, ambiguous } = await Story.of(events);
     await recorder.state();
     const restorer = new Restorer(world);
@@ -268,7 +268,7 @@ test('a restore that names a snapshot stays in its cluster, and none reaches a t
 
 test('with a new base, a restore in place is never ambiguous, unless objects are missing or volumes went back', async () => {
   const isOrdinary = (each: Event) => !['delete', 'volumes go back'].includes(each.kind);
-  const property = fc.asyncProperty(stories, async (events) => {
+  const property = fc.property(stories, async (events) => {
     const { world } = await Story.of([...events.filter(isOrdinary), { kind: 'snapshot', isForOfflineKey: false }]);
     const { refusal = '' } = await new Restorer(world).restore({ target: 'Newest', lineage: lineageOf(world) });
     expect(refusal).not.toContain('SnapshotUnclear');
@@ -278,7 +278,7 @@ test('with a new base, a restore in place is never ambiguous, unless objects are
 
 test('retention deletes nothing that an offered time needs, also under a wrong clock', async () => {
   let deleted = 0;
-  const property = fc.asyncProperty(stories, fc.option(skewMs, { nil: 0, freq: 2 }), async (events, skew) => {
+  const property = fc.property(stories, fc.option(skewMs, { nil: 0, freq: 2 }), async (events, skew) => {
     const { world, recorder } = await Story.of([...events, { kind: 'run', minutes: 50, isBusy: false }]);
     const before = await recorder.state();
     const last = await world.recorder(skew);

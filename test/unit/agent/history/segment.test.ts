@@ -67,7 +67,7 @@ describe.each([
 ] as const)('%s', (_, recipients, numRuns) => {
   test('any sequence of entries, cut into segments anywhere, reads back whole', async () => {
     const anySegmentSizes = fc.array(fc.nat(7), { maxLength: 20, size: 'max' });
-    const property = fc.asyncProperty(anyEntries, anySegmentSizes, async (all, sizes) => {
+    const property = fc.property(anyEntries, anySegmentSizes, async (all, sizes) => {
       const history = new HistoryBuilder();
       const chain = new SegmentChain(history.catalog, recipients, {
         clusterID: 'cafe',
@@ -95,7 +95,7 @@ describe.each([
   });
 
   test('a segment that is cut short or changed anywhere ends with a clear error', async () => {
-    const property = fc.asyncProperty(anyEntries, fc.nat(), fc.nat(7), async (entries, offset, bit) => {
+    const property = fc.property(anyEntries, fc.nat(), fc.nat(7), async (entries, offset, bit) => {
       const { segment, bytes } = await packed(entries, recipients);
       const place = offset % bytes.length;
       const changed = bytes.map((byte, index) => (index === place ? byte ^ (1 << bit) : byte));
@@ -122,7 +122,7 @@ test('an encrypted segment asks for the private key', async () => {
   await expect(reading).rejects.toMatchObject({ reason: 'DecryptionFailed' });
 });
 
-test('a name reads back as it was written, and one that is cut short is not ours', () => {
+test('a name reads back as it was written, and one that is cut short is not ours', async () => {
   const time = fc.nat(99).map(atSecond);
   const anyFields = fc.record(
     {
@@ -139,7 +139,7 @@ test('a name reads back as it was written, and one that is cut short is not ours
     expect(parseSegmentName(name)).toEqual(segment);
     expect(parseSegmentName(name.slice(0, offset % name.length))).toBeUndefined();
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test('a newer format is noticed, and other files are not', () => {

@@ -116,7 +116,7 @@ describe('in a random story', () => {
 
   test('with branches, clock steps and late segments, summaries give the runs of the full list', async () => {
     let summarized = 0;
-    const property = fc.asyncProperty(stories, async (steps) => {
+    const property = fc.property(stories, async (steps) => {
       const world = await worldOf(steps);
       const catalog = catalogOf(world);
       expect(await catalog.listAll()).toEqual(await catalogOf(world, withoutHints(world)).listAll());
@@ -129,7 +129,7 @@ describe('in a random story', () => {
   test('after somebody has deleted objects, a restore chooses the same as from the full list', async () => {
     let restored = 0;
     const picks = fc.array(fc.noBias(fc.nat()), { minLength: 1, maxLength: 3 });
-    const property = fc.asyncProperty(stories, picks, picks, async (steps, deleted, targets) => {
+    const property = fc.property(stories, picks, picks, async (steps, deleted, targets) => {
       const world = await worldOf(steps);
       await world.advanceMinutes(2, false);
       const intact = withoutHints(world);

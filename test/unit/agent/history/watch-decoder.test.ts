@@ -77,7 +77,7 @@ const put = (modRevision: bigint, value = 'v') => ({
 });
 
 describe('the bytes of a watch', () => {
-  test('give the requests, leases and digests of format 1, wherever fragments and reads end', () => {
+  test('give the requests, leases and digests of format 1, wherever fragments and reads end', async () => {
     const anyReadSizes = fc.array(anyLength, { maxLength: 60, size: 'max' });
     const property = fc.property(
       anyRevisions,
@@ -103,7 +103,7 @@ describe('the bytes of a watch', () => {
         }
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 200 });
+    await fc.assert(property, { seed: 1, numRuns: 200 });
   });
 
   test('give each transaction of a response as soon as it is whole, and never a part of one', () => {

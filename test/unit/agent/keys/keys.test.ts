@@ -43,17 +43,20 @@ describe('for any bytes', () => {
   const boundaryByte = fc.constantFrom(0, 0x2f, 0x30, 0x7f, 0x80, 0xc3, 0xbf, 0xc0, 0xff);
   const shortKey = fc.array(boundaryByte, { minLength: 1, maxLength: 3 }).map((bytes) => Buffer.from(bytes));
 
-  test.each(['/', '/0', '\u007f', 'ÿ', '\0'])('a range has the keys that begin with %j, or only that key', (text) => {
-    const bytes = Buffer.from(text);
-    const prefix = new KeySelection({ prefix: text });
-    const key = new KeySelection({ key: text });
-    const property = fc.property(shortKey, (each) => {
-      expect([prefix.has(each), key.has(each)]).toEqual([each.indexOf(bytes) === 0, each.equals(bytes)]);
-    });
-    fc.assert(property, { seed: 33, numRuns: 2_000 });
-  });
+  test.each(['/', '/0', '\u007f', 'ÿ', '\0'])(
+    'a range has the keys that begin with %j, or only that key',
+    async (text) => {
+      const bytes = Buffer.from(text);
+      const prefix = new KeySelection({ prefix: text });
+      const key = new KeySelection({ key: text });
+      const property = fc.property(shortKey, (each) => {
+        expect([prefix.has(each), key.has(each)]).toEqual([each.indexOf(bytes) === 0, each.equals(bytes)]);
+      });
+      await fc.assert(property, { seed: 33, numRuns: 2_000 });
+    },
+  );
 
-  test('the keys of the recovery target come once each, in the order of etcd, with their values and leases', () => {
+  test('the keys of the recovery target come once each, in the order of etcd, with their values and leases', async () => {
     const value = fc.oneof(bytesOf(300), shortKey, fc.constant(Buffer.alloc(0)));
     const lease = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
     const anyPuts = fc.array(fc.record({ key: shortKey, value, lease }), { maxLength: 500, size: 'max' });
@@ -67,10 +70,10 @@ describe('for any bytes', () => {
       for (let some = next(); some.length > 0; some = next()) found.push(...some);
       expect(found.map(textOf)).toEqual([...new Map(puts.map((put) => [hex(put.key), textOf(put)])).values()].sort());
     });
-    fc.assert(property, { seed: 33, numRuns: 5, unbiased: true });
+    await fc.assert(property, { seed: 33, numRuns: 5, plugins: [fc.unbiased()] });
   });
 
-  test('no name has a sign that a terminal obeys, and the answer fits into a termination message', () => {
+  test('no name has a sign that a terminal obeys, and the answer fits into a termination message', async () => {
     const fates: readonly KeyOutcome[] = ['missing', 'changed', 'leaseEnded', 'writtenSince', 'tooLarge'];
     for (const maxLength of [2, 30, 2_000]) {
       const property = fc.property(
@@ -83,7 +86,7 @@ describe('for any bytes', () => {
           expect(Buffer.byteLength(JSON.stringify(tally.counts))).toBeLessThan(3_500);
         },
       );
-      fc.assert(property, { seed: 33, numRuns: 10, unbiased: true });
+      await fc.assert(property, { seed: 33, numRuns: 10, plugins: [fc.unbiased()] });
     }
   });
 });

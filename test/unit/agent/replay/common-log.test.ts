@@ -62,14 +62,14 @@ describe('after feeders that died at any point, the next one', () => {
   const numRuns = 2_000;
   const right = (logs: readonly Terms[]) => at(logs[0] ?? [], shared(logs));
 
-  test('finds the last entry that all members have', () => {
+  test('finds the last entry that all members have', async () => {
     const property = fc.property(anyLogs, (logs) => {
       expect(found(logs, '3.5')).toEqual(right(logs));
     });
-    fc.assert(property, { seed: 1, numRuns });
+    await fc.assert(property, { seed: 1, numRuns });
   });
 
-  test('finds it with etcd 3.4 too, or names an entry that a member refuses', () => {
+  test('finds it with etcd 3.4 too, or names an entry that a member refuses', async () => {
     const isSame = (a: LogPosition, b: LogPosition) => a.index === b.index && a.logTerm === b.logTerm;
     let missed = 0;
     const property = fc.property(anyLogs, (logs) => {
@@ -78,7 +78,7 @@ describe('after feeders that died at any point, the next one', () => {
       missed += 1;
       expect(logs.every((log) => isSame(at(log, Number(end.index)), end))).toBe(false);
     });
-    fc.assert(property, { seed: 1, numRuns });
+    await fc.assert(property, { seed: 1, numRuns });
     expect(missed).toBeLessThan(numRuns / 4);
   });
 });

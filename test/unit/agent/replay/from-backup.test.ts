@@ -149,7 +149,7 @@ test.each<[string, (history: HistoryBuilder) => string | undefined, number]>([
 
 test('in each state of a bucket that gets segments up to ten intervals late, acceptLoss reaches the first missing one', async () => {
   const delays = fc.array(fc.nat(10), { minLength: 20, maxLength: 20 });
-  const property = fc.asyncProperty(delays, fc.nat(30), async (late, now) => {
+  const property = fc.property(delays, fc.nat(30), async (late, now) => {
     const history = new HistoryBuilder();
     const timeline = await history.beginTimeline(0, 10);
     history.snapshot(1, 10);

@@ -95,7 +95,7 @@ test.each([
       size: fc.constantFrom(1, 4, 512),
       bytes: fc.uint8Array({ minLength: 1 }),
     });
-    const property = fc.asyncProperty(damage, async ({ page, offset, size, bytes }) => {
+    const property = fc.property(damage, async ({ page, offset, size, bytes }) => {
       const at = page * pageSize + offset;
       const outcome = await usageOf(Buffer.from(intact).fill(bytes, at, at + size)).then(
         ({ freeBytes, overheadBytes }) => (Math.min(freeBytes, overheadBytes) >= 0 ? 'fits' : 'negative'),

@@ -8,7 +8,7 @@ import { buildUsageReport, fitUsageReport } from '../../../../src/agent/usage/re
 import { rangeOfPrefix } from '../../../../src/etcd/auth.ts';
 import { analysisOf, keysBelow, sampleWith, writerOf } from '../../../support/builders/usage.ts';
 
-test('a lossy sum is never too high, and too low by at most its bound', () => {
+test('a lossy sum is never too high, and too low by at most its bound', async () => {
   const addition = fc.tuple(fc.oneof(fc.nat(2), fc.nat(500)), fc.integer({ min: 1, max: 100 }));
   const property = fc.property(fc.array(addition, { maxLength: 400, size: 'max' }), (additions) => {
     const sums = new HeavyHitters(20);
@@ -23,7 +23,7 @@ test('a lossy sum is never too high, and too low by at most its bound', () => {
     expect(errors.filter((error) => error < 0 || error > bound)).toEqual([]);
     expect(found.size).toBeLessThanOrEqual(20);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([

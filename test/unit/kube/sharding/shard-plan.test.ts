@@ -138,7 +138,7 @@ test.each([2, 3, 7, 10, 20])('10,000 namespaces on %d replicas are even, and one
   expect(allShards.filter((shard) => before[shard] !== after[shard]).length).toBeLessThan((1.2 * 240) / (n + 1));
 });
 
-test('with any clusters and any table, shares come to rest, and each has a replica', () => {
+test('with any clusters and any table, shares come to rest, and each has a replica', async () => {
   const perShard = (value: fc.Arbitrary<number>) =>
     fc.array(value, { minLength: allShards.length, maxLength: allShards.length });
   // Skewed: most shards have no cluster and a few have hundreds, and the first replicas own the most.
@@ -155,7 +155,7 @@ test('with any clusters and any table, shares come to rest, and each has a repli
       expect(settled(before, identities, clusters)).not.toContain(noOwner);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 describe('the Lease', () => {
@@ -179,7 +179,7 @@ describe('the Lease', () => {
     expect(parseShardTable(leaseWith(shardTableAnnotations(table), holder))).toBeUndefined();
   });
 
-  test('can be read after any damage', () => {
+  test('can be read after any damage', async () => {
     const token = /(\[[^\]]*]|"\w*"|\d+)/;
     const replacement = fc.constantFrom('', 'null', '[]', '{}', '"', '7', ',', '"x"');
     const maybeReplaced = (part: string) =>
@@ -200,6 +200,6 @@ describe('the Lease', () => {
       expect(parseShardTable(lease)?.owners ?? allShards).toHaveLength(240);
       expect(parseHeartbeats(lease).every(({ identity }) => identity === sign.identity)).toBe(true);
     });
-    fc.assert(property, { seed: 2, numRuns: 500 });
+    await fc.assert(property, { seed: 2, numRuns: 500 });
   });
 });

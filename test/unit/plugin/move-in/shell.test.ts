@@ -33,7 +33,7 @@ const anyScript = fc
   .tuple(fc.nat(300), oneToThree(anyCommand))
   .map(([n, commands]) => `A=v${String(n)}\n${commands}show end\n`);
 
-test('made-up scripts have the words that sh finds', () => {
+test('made-up scripts have the words that sh finds', async () => {
   // One shell runs many scripts, because starting it takes most of the time.
   const property = fc.property(fc.array(anyScript, { minLength: 1, maxLength: 60, size: 'max' }), (scripts) => {
     const input = `${restrictBash}\nshow() { printf '%s|' "$@"; printf '~'; }\n${scripts.join('')}`;
@@ -45,7 +45,7 @@ test('made-up scripts have the words that sh finds', () => {
     );
     expect(read).toEqual(ofShell);
   });
-  fc.assert(property, { seed: 1, numRuns: 12, unbiased: true });
+  await fc.assert(property, { seed: 1, numRuns: 12, plugins: [fc.unbiased()] });
 });
 
 test.each(['"open', "it's", '$(a (b', '\\', '${', '`', '"$(a "b")"', '$('.repeat(2000)])(

@@ -20,11 +20,14 @@ test('a later layer replaces the Node of an earlier one', () => {
 const check = (version: string) =>
   spawnSync(process.execPath, ['tools/release/check-image-node.ts', version], { encoding: 'utf8' });
 
-test.each(['v24.24.0', 'v26.15.1'])('an image with Node %s can be published', (version) => {
+test.each(['v26.15.0', 'v27.0.0'])('an image with Node %s can be published', (version) => {
   expect(check(version).status).toBe(0);
 });
 
-test.each(['v24.23.9', 'v24.9.0', ''])('an image with Node "%s" is refused, with the way to a newer one', (version) => {
-  const advice = /imagetools inspect gcr\.io\/[^@]+\n$/;
-  expect(check(version)).toMatchObject({ status: 1, stderr: expect.stringMatching(advice) });
-});
+test.each(['v26.14.9', 'v26.9.0', 'v24.24.0', ''])(
+  'an image with Node "%s" is refused, with the way to a newer one',
+  (version) => {
+    const advice = /imagetools inspect gcr\.io\/[^@]+\n$/;
+    expect(check(version)).toMatchObject({ status: 1, stderr: expect.stringMatching(advice) });
+  },
+);

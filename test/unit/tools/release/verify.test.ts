@@ -84,6 +84,6 @@ describe('the Node of the plugin', () => {
   });
 
   test.each(platformNames)('for %s has the major version of the image', async (name) => {
-    await expect(officialFile(name)).resolves.toMatchObject({ version: expect.stringMatching(/^v24\.\d+\.\d+$/) });
+    await expect(officialFile(name)).resolves.toMatchObject({ version: expect.stringMatching(/^v26\.\d+\.\d+$/) });
   });
 });

@@ -98,13 +98,12 @@ test.each([
   expect(job.strategy?.matrix.shard).toEqual(Array.from({ length }, (_, index) => index + 1));
 });
 
-test('each pull request is checked on the oldest Node of the README, on a second major, and on a Mac', () => {
+test('each pull request is checked on the oldest Node of the README, and on a Mac', () => {
   const job = read('.github/workflows/check.yaml').jobs['portable'] ?? {};
   const oldest = /Node (\d+\.\d+) or newer/.exec(readFileSync('README.md', 'utf8'))?.[1];
   expect(scriptOf(job)).toMatch(/^npm run check$/m);
   expect(job.strategy?.matrix.include).toMatchObject([
     { node: `${oldest}.0` },
-    { node: '26' },
     { os: expect.stringMatching(/^macos-/) },
   ]);
 });

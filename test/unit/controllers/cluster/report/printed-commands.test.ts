@@ -19,7 +19,7 @@ import {
   untrustedTexts,
 } from '../../../../support/builders/untrusted-text.ts';
 
-const texts = untrustedTexts(100);
+const texts = await untrustedTexts(100);
 const run = (messages: readonly string[]) => recordShellCalls(messages.flatMap(commandsIn).join('\n'));
 const wordsOf = (o: Observed): string =>
   switchObstaclesOf(o)

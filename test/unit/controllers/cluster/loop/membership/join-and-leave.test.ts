@@ -125,7 +125,12 @@ describe('two operators at once', () => {
       const env = await begin(story);
       const first = new TestOperator(env);
       const second = new TestOperator(env);
-      const both = { pass: async () => void (await Promise.all([first.pass(), second.pass()])), isStopped: false };
+      const both = {
+        pass: async () => {
+          await Promise.all([first.pass(), second.pass()]);
+        },
+        isStopped: false,
+      };
       await untilSettled(env, both);
       await untilEnd(env, first, story);
       await expectCompleteCluster(env, story.size);
