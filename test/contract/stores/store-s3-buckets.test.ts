@@ -24,6 +24,7 @@ import {
   s3Error,
   startS3TestEnv,
 } from '../../support/environments/s3.ts';
+import { withoutSignedHeaders } from '../../support/environments/s3-signature.ts';
 import { bytesOf, digest, storeErrorWith, bytesPerMegabyte, bodyOfSize } from '../../support/builders/store-bodies.ts';
 import { openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from './outages.contract.ts';
@@ -49,6 +50,10 @@ const demanding =
   (header: string, value: string): FaultInjector =>
   (seen) =>
     beginsObject(seen) && seen.headers[header] !== value ? denied : undefined;
+
+/** versitygw refuses to encrypt, so it gets the request without these headers. */
+const encrypting: FaultInjector = (seen) =>
+  beginsObject(seen) ? { instead: withoutSignedHeaders(seen, /server-side-encryption/) } : undefined;
 
 const all =
   (...faults: readonly FaultInjector[]): FaultInjector =>
@@ -83,12 +88,13 @@ describe('a bucket', () => {
     ['refuses the header Expect', ({ headers }) => ('expect' in headers ? { status: 417 } : undefined)],
     ['lets the key only write and read', (seen) => (isList(seen) || seen.method === 'DELETE' ? denied : undefined)],
     ['wants its owner to get the object', demanding('x-amz-acl', 'bucket-owner-full-control')],
-    ['wants encryption', demanding('x-amz-server-side-encryption', 'AES256'), { encryption: 'AES256' }],
+    ['wants encryption', all(demanding('x-amz-server-side-encryption', 'AES256'), encrypting), { encryption: 'AES256' }],
     [
       'wants its key',
       all(
         demanding('x-amz-server-side-encryption', 'aws:kms'),
         demanding('x-amz-server-side-encryption-aws-kms-key-id', 'k'),
+        encrypting,
       ),
       { encryption: 'aws:kms', kmsKeyID: 'k' },
     ],
