@@ -12,7 +12,7 @@ import {
   type WebResource,
 } from '@azure/storage-blob';
 import type { Destination } from '../crd/schema/destination.ts';
-import { Bug } from '../errors.ts';
+import { Bug, StoreError } from '../errors.ts';
 import { sasTokenProblem, readAzureSecret, type AzureSecret } from './azure-secret.ts';
 import { parseContentRange, type StoreClient, type Download } from './client.ts';
 import type { StoreFailure } from './failures.ts';
@@ -64,7 +64,10 @@ export async function createAzureClient(
       const objects: StoredObject[] = [];
       // The default page of 5000 takes much memory as XML.
       const pages = containerWith(sendWithRetry(ask)).listBlobsFlat({ prefix }).byPage({ maxPageSize: 1000 });
-      for await (const { segment } of pages) {
+      for await (const { segment, containerName } of pages) {
+        // The SDK reads any other document as an empty list.
+        if (!containerName)
+          throw new StoreError('Refused', 'The answer is no list of blobs, possibly the page of a proxy');
         objects.push(
           ...segment.blobItems.map(({ name, properties }) => ({ name, size: properties.contentLength ?? 0 })),
         );

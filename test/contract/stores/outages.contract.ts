@@ -57,6 +57,11 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyTestE
     beforeEach(() => proxy.reset());
     afterAll(() => env.close());
 
+    test('a page of a proxy is no empty list', async () => {
+      proxy.fault = () => ({ status: 200, headers: { 'content-type': 'text/html' }, body: '<html>Log in</html>' });
+      await expect((await open(hasty)).list('')).rejects.toMatchObject({ name: 'StoreError' });
+    });
+
     describe('an upload', () => {
       test.each<[string, number, Fault]>([
         ['503', 10, unavailable],

@@ -88,7 +88,11 @@ describe('a bucket', () => {
     ['refuses the header Expect', ({ headers }) => ('expect' in headers ? { status: 417 } : undefined)],
     ['lets the key only write and read', (seen) => (isList(seen) || seen.method === 'DELETE' ? denied : undefined)],
     ['wants its owner to get the object', demanding('x-amz-acl', 'bucket-owner-full-control')],
-    ['wants encryption', all(demanding('x-amz-server-side-encryption', 'AES256'), encrypting), { encryption: 'AES256' }],
+    [
+      'wants encryption',
+      all(demanding('x-amz-server-side-encryption', 'AES256'), encrypting),
+      { encryption: 'AES256' },
+    ],
     [
       'wants its key',
       all(

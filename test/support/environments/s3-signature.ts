@@ -5,7 +5,8 @@ import { s3Keys } from './s3.ts';
 
 export function withoutSignedHeaders(seen: ProxiedRequest, removed: RegExp): ProxiedRequest {
   const headers = Object.fromEntries(Object.entries(seen.headers).filter(([name]) => !removed.test(name)));
-  const [, scope = '', all = ''] = /Credential=[^/]+\/([^,]+), SignedHeaders=([^,]+)/.exec(seen.headers.authorization ?? '') ?? [];
+  const [, scope = '', all = ''] =
+    /Credential=[^/]+\/([^,]+), SignedHeaders=([^,]+)/.exec(seen.headers.authorization ?? '') ?? [];
   const names = all.split(';').filter((name) => name in headers);
   const [path = '', query = ''] = seen.url.split('?');
   const parameters = query.split('&').flatMap((each) => (each === '' ? [] : each.includes('=') ? each : `${each}=`));
