@@ -15,6 +15,7 @@ import type { V1PodSpec } from '@kubernetes/client-node';
 import { parse } from 'yaml';
 import { catalog } from '../../../tools/build/catalog.mjs';
 import { pinnedPackages } from '../../../tools/build/pinned-packages.ts';
+import { withoutIPAsSNI } from '../../support/connect/applications/etcd3.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { collectOutput, startProcess } from '../../support/tenants/program-output.ts';
 import { rootPassword, startPlainEtcd, type PlainEtcd, type Transport } from '../../support/tenants/plain-etcd.ts';
@@ -206,7 +207,7 @@ describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `cas
       await symlink(await pinnedPackages('etcd3'), join(folder, 'node_modules'));
       const script = `${await printed('--only=node')}await client.put('/app/node').value('1');\nclient.close();`;
       await writeFile(join(folder, 'app.mjs'), script);
-      expect(await run(process.execPath, 'app.mjs')).toBe('');
+      expect(await run(process.execPath, withoutIPAsSNI, 'app.mjs')).toBe('');
       expect(await run(await built(await printed('--only=go'), folder))).toBe('');
       expect((await run(etcd.etcdctlPath, 'get', '/app/g', '/app/o', '--keys-only')).split(/\n+/)).toEqual([
         '/app/go',
@@ -224,7 +225,13 @@ describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `cas
         Go: [await built(await printed('--only=go'), folder, goWatch)],
       };
       for (const [name, code] of Object.entries(nodePrograms))
-        commands[`Node: ${name}`] = [process.execPath, '--input-type=module', '--eval', `${node}${code}`];
+        commands[`Node: ${name}`] = [
+          process.execPath,
+          withoutIPAsSNI,
+          '--input-type=module',
+          '--eval',
+          `${node}${code}`,
+        ];
       using programs = startAll(commands, env, folder);
       const write = async (value: string) => {
         await writeFile(join(folder, 'step'), value);

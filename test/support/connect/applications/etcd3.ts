@@ -7,6 +7,9 @@ import type { Site } from '../site.ts';
 import { installApplications } from './install.ts';
 import { callAPI, clientService, startProgram, untilShown, type LoggingApplication } from './program.ts';
 
+/** The flag of Node for a program that connects to the address of a member. */
+export const withoutIPAsSNI = `--import=${new URL('../without-ip-sni.mjs', import.meta.url).href}`;
+
 /**
  * The source code of a small HTTP server for the etcd3 test program: PUT writes its path to a key, and GET returns what
  * the watch has delivered.
@@ -30,7 +33,7 @@ export async function startEtcd3(site: Site, secret: string): Promise<LoggingApp
     .replace("'etcd3'", JSON.stringify((await installApplications()).etcd3));
   const program = await startProgram(site, {
     secret,
-    command: [process.execPath, 'app.mjs'],
+    command: [process.execPath, withoutIPAsSNI, 'app.mjs'],
     files: {
       'app.mjs': [client, applicationSampleOf('etcd3 for Node'), serverSource(`/shop/${port}`, port)].join('\n'),
     },
