@@ -5,6 +5,7 @@ import {
   AnonymousCredential,
   BlobServiceClient,
   newPipeline,
+  RestError,
   StorageSharedKeyCredential,
   type ContainerClient,
   type HttpOperationResponse,
@@ -105,11 +106,24 @@ function containerClientFactory(
   return (send) => {
     const pipeline = newPipeline(credential, { retryOptions: { maxTries: 1 }, proxyOptions });
     pipeline.factories.push({
-      create: (next) => ({ sendRequest: (request) => send(Object.assign(request, { agent }), next) }),
+      create: (next) => ({ sendRequest: (request) => send(Object.assign(request, { agent }), throwingOnStatus(next)) }),
     });
     return new BlobServiceClient(`${serviceURL}${query}`, pipeline).getContainerClient(container);
   };
 }
+
+/**
+ * Within its pipeline, the SDK throws only for errors that Azure has written. The 503 of a proxy would get no retry, and
+ * its page would count as the content of a download.
+ */
+const throwingOnStatus = (next: RequestPolicy): RequestPolicy => ({
+  async sendRequest(request) {
+    const response = await next.sendRequest(request);
+    if (response.status < 300) return response;
+    if (response.readableStreamBody instanceof Readable) response.readableStreamBody.destroy();
+    throw new RestError('', { statusCode: response.status });
+  },
+});
 
 /**
  * Returns a function that writes a blob with one request. It names the tier Hot, because the default of the account can

@@ -2,7 +2,7 @@
  * The clients of Azure Blob Storage and Google Cloud Storage behind a faulty proxy. store-s3.test.ts has the same
  * faults, and runs more often.
  *
- * @level full
+ * @level extended
  * @builds fake-gcs-server
  */
 import { startAzureTestEnv } from '../../support/environments/azure.ts';
