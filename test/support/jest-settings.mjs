@@ -1,7 +1,7 @@
 // Runs the TypeScript sources as ES modules. Node itself strips the types.
 
 const files = {
-  snapshotResolver: '<rootDir>/test/support/printed-words.cjs',
+  snapshotResolver: '<rootDir>/test/support/printed-words.mjs',
   extensionsToTreatAsEsm: ['.ts'],
   moduleFileExtensions: ['ts', 'mjs', 'js', 'json'],
 };
