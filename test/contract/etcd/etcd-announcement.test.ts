@@ -10,6 +10,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { peerPort } from '../../../src/etcd/arguments.ts';
 import { minorNames } from '../../../src/etcd/versions.ts';
 import { realEtcd, type MemberSite, type TestEnv } from '../../support/environments/etcd.ts';
+import { writeAllEntries } from '../../support/environments/raft-entries.ts';
 
 const token = 't';
 const timeoutMs = 180_000;
@@ -42,7 +43,7 @@ describe.each(minorNames)('a member promoted before its publish timeout, %s', (m
     for (const each of [a, b]) env.start(each, { state: 'new', members: [a, b], token }, { snapshotCount: 1_000 });
     await until(env, () => env.etcd.members(a));
     // etcd keeps 5,000 entries, and sends a raft snapshot only for older ones.
-    await env.etcd.writeEntries(a, 6_500);
+    await writeAllEntries(env.etcd, a, 6_500);
     const status = await env.etcd.status(a);
     leader = status.leader === status.header.memberID ? a : b;
     follower = leader === a ? b : a;
@@ -58,7 +59,7 @@ describe.each(minorNames)('a member promoted before its publish timeout, %s', (m
     env.start(joining, { state: 'existing', members: [leader, follower, joining], token }, { electionTimeout: 5_000 });
     await until(env, async () => (await listed()) !== undefined);
     // A snapshot from before the announcement can still be on its way.
-    await env.etcd.writeEntries(leader, 500);
+    await writeAllEntries(env.etcd, leader, 500);
     relay = relayPeerPort(advertised, joining);
     const { raftIndex } = await env.etcd.status(leader);
     await until(env, async () => ((await env.etcd.progress(joining))?.applied ?? 0) >= raftIndex);

@@ -20,6 +20,7 @@ import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
+import { writeAllEntries } from '../../support/environments/raft-entries.ts';
 import { secureMember, type SecureMember } from '../../support/environments/secure-member.ts';
 import { usageTaskFor, usageTools } from '../../support/environments/usage.ts';
 
@@ -201,8 +202,7 @@ export function loginContract(minor: Minor): void {
     });
 
     test('a learner that has got a raft snapshot takes the token of a login at a voter', async () => {
-      const start = (await etcd.status(at(a))).raftIndex;
-      while ((await etcd.status(at(a))).raftIndex < start + 5300n) await etcd.writeEntries(at(a), 5300);
+      await writeAllEntries(etcd, at(a), 5300);
       const { member } = await until(() => etcd.addLearner(at(a), b.peerURL));
       env.start(b, { state: 'existing', members: [a, b], token: 't' });
       const answer = await until(() => etcd.writeEntries(at(a), 1).then(() => etcd.status(at(b))));
