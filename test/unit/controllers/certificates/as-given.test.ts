@@ -1,4 +1,5 @@
 // Secrets as people and issuers write them, from the Secret to the status.
+// @level extended
 import { beforeEach, expect, test } from '@jest/globals';
 import { certManagerCertificateKind } from '../../../../src/controllers/certificates/cert-manager.ts';
 import { createSecretPoller } from '../../../../src/controllers/certificates/secret-poller.ts';

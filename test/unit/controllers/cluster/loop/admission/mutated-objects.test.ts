@@ -1,4 +1,5 @@
 // Objects that do not become what the operator writes block only what needs the differing field.
+// @level extended
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../../../../src/crd/labels.ts';
 import {

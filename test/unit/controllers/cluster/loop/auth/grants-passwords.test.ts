@@ -1,4 +1,5 @@
 // The passwords of EtcdUsers, and an operator that is killed anywhere: the whole loop against fakes.
+// @level extended
 import { beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { passwordOverlapMs } from '../../../../../../src/crd/helpers/grants.ts';
 import { claimKind, configMapKind, podKind, secretKind } from '../../../../../../src/kube/objects.ts';

@@ -1,4 +1,5 @@
 // A cluster that is the copy of another etcd: the whole loop against fakes.
+// @level extended
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { annotations, inQuorumGate, labels } from '../../../../../../src/crd/labels.ts';
