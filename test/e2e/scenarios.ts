@@ -44,13 +44,7 @@ import { operatorFrozen } from './operator/frozen.ts';
 import { operatorKilled, operatorKilledOften } from './operator/killed.ts';
 import { operatorReplicas } from './operator/replica-failover.ts';
 import { operatorSettings } from './operator/changed-settings.ts';
-import { operatorUpgrade } from './operator/upgrade-from-first-release.ts';
-import {
-  upgradeDuringRestore,
-  upgradesFromOlderReleases,
-  upgradeWithAgents,
-  upgradeWithOldAgents,
-} from './operator/upgrade-with-agents.ts';
+import { upgradeDuringRestore, upgradeWithAgents, upgradeWithOldAgents } from './operator/upgrade-with-agents.ts';
 import { orphaned } from './lifecycle/orphaned-members.ts';
 import { passwordOnly, passwordOnlyChange } from './auth/password-only.ts';
 import { paused } from './lifecycle/pause.ts';
@@ -263,9 +257,7 @@ export const scenarios: readonly Scenario[] = [
   operatorSettings,
   wrongClock,
   operatorBehindProxy,
-  operatorUpgrade,
   upgradeWithAgents,
-  ...upgradesFromOlderReleases,
   upgradeWithOldAgents,
   upgradeDuringRestore,
   ...helmUpgrades,

@@ -61,7 +61,7 @@ function playablePart(schedule: Schedule, log: (line: string) => void): Schedule
 
 /** Plays the schedule. A final check judges the record, so that it runs also after a timeout. */
 async function play(run: ScenarioRun, { seed, configuration, steps }: Schedule, folder: string): Promise<void> {
-  if (configuration.operator !== 'checkout') await installEarlierRelease(run, configuration.operator);
+  if (configuration.operator !== 'checkout') await installEarlierRelease(run);
   if (configuration.version === earlyPatch)
     await localClusterOf(run).loadImage((await ensureEarlyEtcdImage((line) => run.logProgress(line))).archive);
   const subject = await createSubject(

@@ -13,6 +13,7 @@ const recordedBy = {
   'clock-step': '492795a5',
   backlog: 'd08fb86c',
   'early-base': 'e83b45fb',
+  summarized: '63d94ddaf',
 } as const;
 
 /** The name of a continuous backup fixture that an earlier release recorded. */

@@ -1,11 +1,11 @@
-// Rebuilds the simulated clusters in which an earlier release worked, by repeating each recorded call. So the status,
+// Rebuilds the simulated clusters in which the previous release worked, by repeating each recorded call. So the status,
 // the annotations and the Pods with their tasks are exactly those that the old operator wrote.
 import { etcdOperations } from '../../src/crd/kinds.ts';
 import { listAll, nextTick } from './loop/lifecycle.ts';
 import { TestEnv } from './loop/loop.ts';
-import { releasedLines, type Release } from './released.ts';
+import { releasedLines } from './released.ts';
 
-/** One recorded method call on the test environment or one of its fakes, from a fixture of an earlier release. */
+/** One recorded method call on the test environment or one of its fakes, from a fixture of the previous release. */
 interface RecordedCall {
   readonly now: number;
   readonly to: 'ground' | 'kube' | 'others' | 'kubelet' | 'etcd' | 'feeders';
@@ -19,15 +19,15 @@ interface RecordedCall {
 const withBigints = (_: string, value: { bigint?: string } | null): unknown =>
   value?.bigint === undefined ? value : BigInt(value.bigint);
 
-/** A copy of the test environment in which an earlier release of the operator stopped in the middle of its work. */
+/** A copy of the test environment in which the previous release of the operator stopped in the middle of its work. */
 export interface InterruptedOperation {
   readonly env: TestEnv;
   /** The last call of the old operator, in words. */
   readonly after: string;
 }
 
-const readRecording = (name: string, release: Release): readonly RecordedCall[] =>
-  releasedLines(`${name}.jsonl.zst`, release).map((line) => JSON.parse(line, withBigints));
+const readRecording = (name: string): readonly RecordedCall[] =>
+  releasedLines(`${name}.jsonl.zst`).map((line) => JSON.parse(line, withBigints));
 
 /** A dry run has changed nothing, and the fakes can have become stricter since. */
 const isDryRun = (argument: unknown): boolean => Object(argument).dryRun === true;
@@ -54,12 +54,12 @@ function copyOf(env: TestEnv): TestEnv {
 }
 
 /**
- * Replays an EtcdOperation that an earlier release recorded. Returns a copy of the test environment after each call,
+ * Replays an EtcdOperation that the previous release recorded. Returns a copy of the test environment after each call,
  * from the operation's creation on.
  */
-export async function interruptedOperations(name: string, release: Release): Promise<readonly InterruptedOperation[]> {
+export async function interruptedOperations(name: string): Promise<readonly InterruptedOperation[]> {
   const copies: InterruptedOperation[] = [];
-  for await (const { env, to, after } of replay(readRecording(`operations/${name}`, release))) {
+  for await (const { env, to, after } of replay(readRecording(`operations/${name}`))) {
     const isInFlight = to !== 'ground' && (await listAll(env, etcdOperations)).length > 0;
     if (isInFlight) copies.push({ env: copyOf(env), after });
   }
@@ -67,11 +67,11 @@ export async function interruptedOperations(name: string, release: Release): Pro
 }
 
 /**
- * Replays other work that an earlier release recorded. Returns a copy of the test environment after each call, from the
+ * Replays other work that the previous release recorded. Returns a copy of the test environment after each call, from the
  * last edit of a user on.
  */
-export async function interruptedChanges(name: string, release: Release): Promise<readonly InterruptedOperation[]> {
-  const calls = readRecording(`changes/${name}`, release);
+export async function interruptedChanges(name: string): Promise<readonly InterruptedOperation[]> {
+  const calls = readRecording(`changes/${name}`);
   const first = calls.findLastIndex(({ to }) => to === 'others');
   const copies: InterruptedOperation[] = [];
   for await (const { env, index, to, after } of replay(calls)) {
@@ -81,9 +81,9 @@ export async function interruptedChanges(name: string, release: Release): Promis
 }
 
 /** The test environment at the end of such a recording. */
-export async function finishedChange(name: string, release: Release): Promise<TestEnv> {
+export async function finishedChange(name: string): Promise<TestEnv> {
   let last: TestEnv | undefined;
-  for await (const { env } of replay(readRecording(`changes/${name}`, release))) last = env;
+  for await (const { env } of replay(readRecording(`changes/${name}`))) last = env;
   if (last === undefined) throw new Error(`the recording ${name} is empty`);
   return last;
 }

@@ -36,7 +36,7 @@ export async function measureLarge(times: number, report: (line: string) => void
   const app = await mkdtemp(join(tmpdir(), 'bench-large-'));
   await using _ = { [Symbol.asyncDispose]: () => rm(app, { recursive: true, force: true }) };
   await bundleOperator(app);
-  const previousApp = join(await buildEarlierRelease(report, 'previous-release'), 'bundle');
+  const previousApp = join(await buildEarlierRelease(report), 'bundle');
   const cases = [
     measureMassDelete,
     measureLargeKeyRestore,

@@ -22,7 +22,7 @@ export const deployment = ['deployment/etcd-operator', '--namespace', operatorNa
 
 /** Builds the previous release unless it is cached, and loads its images on every node. */
 export async function loadOperators({ local }: Env, report: (line: string) => void): Promise<OperatorImages> {
-  const { image, archives } = await prepareEarlierRelease(report, 'previous-release');
+  const { image, archives } = await prepareEarlierRelease(report);
   for (const archive of archives) await local.loadImage(archive);
   return { previous: image, current: await imageReference('operator') };
 }

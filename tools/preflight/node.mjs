@@ -21,16 +21,7 @@ function isNewEnough(version) {
 /** The path of the program. Throws a Refusal that says how to get it. */
 export function findNode(running = process.version) {
   if (isNewEnough(running)) return process.execPath;
-  return (
-    onPath('node').find((node) => isNewEnough(versionOf(node))) ??
-    nodeOfConda(versions.prebuilt.nodejs, nodeTooOldMessage)
-  );
-}
-
-/** The major version of Node that the images of earlier releases have. With Node 26, they cannot reach a member by TLS. */
-export function nodeOfEarlierReleases() {
-  const version = versions.prebuilt['nodejs-24'];
-  return nodeOfConda(version, `Earlier releases need Node ${version}: unpack it into ${folderOf(version)}`);
+  return onPath('node').find((node) => isNewEnough(versionOf(node))) ?? nodeOfConda(versions.prebuilt.nodejs);
 }
 
 /** @param {string} node */
@@ -43,21 +34,16 @@ const nodeTooOldMessage = `Node 26.10 or newer is needed, this is ${process.vers
 /** @param {string} version */
 const folderOf = (version) => join(cacheFolder(), 'node', version);
 
-/**
- * @param {string} version
- * @param {string} advice how to get it without a download
- */
-function nodeOfConda(version, advice) {
-  if (!existsSync(folderOf(version))) download(version, advice);
+/** @param {string} version */
+function nodeOfConda(version) {
+  if (!existsSync(folderOf(version))) download(version);
   return join(folderOf(version), 'bin/node');
 }
 
-/**
- * @param {string} version
- * @param {string} advice
- */
-function download(version, advice) {
-  if (micromamba() === undefined) throw new Refusal(`${advice}, or install micromamba, and this command downloads it`);
+/** @param {string} version */
+function download(version) {
+  if (micromamba() === undefined)
+    throw new Refusal(`${nodeTooOldMessage}, or install micromamba, and this command downloads it`);
   const folder = folderOf(version);
   console.error(`downloading Node ${version} from conda-forge into ${folder}`);
   const work = `${folder}.${process.pid}.tmp`;
@@ -73,7 +59,9 @@ function download(version, advice) {
   } catch (error) {
     // Another run was faster.
     if (existsSync(folder)) return;
-    throw new Refusal(`${error instanceof Error ? error.message : String(error)}\nThe download failed. ${advice}`);
+    throw new Refusal(
+      `${error instanceof Error ? error.message : String(error)}\nThe download failed. ${nodeTooOldMessage}`,
+    );
   } finally {
     if (existsSync(work)) rmSync(work, { recursive: true });
   }

@@ -28,7 +28,7 @@ import {
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
 import { parseManifests } from '../../support/install-objects.ts';
-import { releasedText } from '../../support/released.ts';
+import { releasedText, releasesWithSamples } from '../../support/released.ts';
 
 let env: CrdTestEnv;
 
@@ -88,8 +88,8 @@ describe('good input', () => {
     }
   });
 
-  test.each(parseManifests(releasedText('samples.yaml')))(
-    'the sample $kind $metadata.name of 0.1.0 is taken',
+  test.each(releasesWithSamples.flatMap((release) => parseManifests(releasedText('samples.yaml', release))))(
+    'the sample $kind $metadata.name of an earlier release is taken',
     async (sample) => {
       const { message, object } = await env.api.create(`${pathsByKind[sample.kind] ?? ''}?${strictValidation}`, sample);
       expect(message).toBe('');

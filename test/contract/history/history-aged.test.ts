@@ -35,7 +35,7 @@ beforeAll(async () => {
   const volume = inFolder('root', volumeFolder);
   for (const folder of [volume, inFolder('previous')]) await mkdir(folder, { recursive: true });
   recording.store = await openStore({ type: 'VolumeClaim' }, { volume, credentials: '', ca: '' });
-  for (const path of ['src', 'package.json']) await extractFromRelease('previous-release', path, inFolder('previous'));
+  for (const path of ['src', 'package.json']) await extractFromRelease(path, inFolder('previous'));
   await symlink(join(checkout, 'node_modules'), inFolder('previous', 'node_modules'));
   await recording.startMembers();
   // Ten minutes after a full hour, so that each recorder stays in one.
@@ -106,13 +106,11 @@ test(
 );
 
 test(
-  'after a rollback, a restore has the writes that no summary knows',
+  'after a rollback, both releases restore the writes of the previous one',
   async () => {
-    await record('previous', 1);
+    await record('previous', 3);
     expect(await usesSummaries()).toBe(true);
     expect(await restoredKeys('current')).toEqual(await allKeys(recording.first));
-    await record('previous', 2);
-    expect(await usesSummaries()).toBe(false);
     expect(await restoredKeys('previous')).toEqual(await allKeys(recording.first));
   },
   timeoutMs,

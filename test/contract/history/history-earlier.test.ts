@@ -38,6 +38,8 @@ test.each([
   ['backlog', 'Newest'],
   ['early-base', 'Time'],
   ['early-base', 'Newest'],
+  ['summarized', 'Time'],
+  ['summarized', 'Newest'],
 ] as const)('the %s history gives the keys, leases, users and roles of the target %s', async (name, target) => {
   const { store, identities, middle, newest } = await releasedHistory(name);
   const { revision, time, contents } = target === 'Newest' ? newest : middle;

@@ -19,7 +19,7 @@ let previous: ShardingVersion;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'previous-release-'));
-  const src = await extractFromRelease('previous-release', 'src', folder);
+  const src = await extractFromRelease('src', folder);
   // The old code recognizes the errors of the fake API server by their class.
   await writeFile(join(src, 'errors.ts'), `export * from ${JSON.stringify(join(checkout, 'src/errors.ts'))};`);
   const { joinSharding } = await import(join(src, 'kube/sharding/lease.ts'));

@@ -1,7 +1,7 @@
 /**
  * Replicas as processes on a real kube-apiserver, while their clusters are edited all the time: an upgrade from the
- * first release, a kill, a cut, and a rollback. Each replica reaches the server through a proxy of its own, which notes
- * each write that it tries.
+ * previous release, a kill, a cut, and a rollback. Each replica reaches the server through a proxy of its own, which
+ * notes each write that it tries.
  *
  * @level full
  * @builds kubernetes, etcd-3.6
@@ -161,15 +161,16 @@ async function work(...names: readonly string[]): Promise<void> {
   });
 }
 
-test('new replicas are ready beside the first release, which goes on alone', async () => {
+test('a new replica shares the namespaces with the previous release', async () => {
   await start('old', earlier);
   await work('old');
-  for (const name of ['a', 'b', 'c']) await start(name);
-  await work('old');
+  await start('a');
+  await work('a', 'old');
 });
 
-test('after its end they share the namespaces, and the metrics of a cluster come from one of them', async () => {
+test('after its end three new replicas share the namespaces, and the metrics of a cluster come from one of them', async () => {
   await end('old');
+  for (const name of ['b', 'c']) await start(name);
   for (const name of ['a', 'b', 'c']) await says(name, '/metrics', /^etcd_operator_shares \d\d$/m);
   await work('a', 'b', 'c');
   const all = (await Promise.all(['a', 'b', 'c'].map((name) => replica(name).page('/metrics')))).join('');
@@ -194,8 +195,7 @@ test('while each request for a Lease takes 4.5 s, no namespace moves, and the wo
   expect(new Set(owners).size).toBe(1);
 });
 
-test('the first release waits beside them, also when one is killed', async () => {
-  await start('back', earlier);
+test('the others take over from one that is killed', async () => {
   replica('a').process.kill('SIGKILL');
   await work('b', 'c');
 });
@@ -208,9 +208,10 @@ test('one that is cut off tries no write after another has begun, and has no met
   await work('b', 'c');
 });
 
-test('after a rollback, the first release has all namespaces', async () => {
+test('after a rollback, the previous release has all namespaces', async () => {
   await end('b');
-  await work('c');
+  await start('back', earlier);
+  await work('back', 'c');
   await end('c');
   await work('back');
 });

@@ -1,6 +1,6 @@
 /**
  * Two installations for all namespaces, as processes on a real kube-apiserver. The first begins when its CRDs are
- * there. The second changes nothing, and its /readyz names the first. A third one is the second release.
+ * there. The second changes nothing, and its /readyz names the first.
  *
  * @level extended
  * @builds kubernetes, etcd-3.6
@@ -8,7 +8,6 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
@@ -20,22 +19,19 @@ import {
 } from '../../../tools/generate/crds.ts';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { clustersPath, crdsPath, retryUntilStatus } from '../../support/environments/crd.ts';
-import { buildEarlierRelease } from '../../support/e2e/earlier-release.ts';
-import { until } from '../../support/e2e/wait.ts';
 import { freePorts } from '../../support/environments/local-etcd.ts';
 import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';
 
 let server: Apiserver;
 let api: RawApi;
 const running: ChildProcess[] = [];
-const logs: (() => string)[] = [];
 
 beforeAll(async () => {
   server = await startApiserver();
   api = await rawApi(server.kubeconfig);
   for (const crd of [etcdClusterCrd(), etcdOperationCrd()]) await api.create(crdsPath, crd);
   await retryUntilStatus(() => api.get(clustersPath), 200);
-  for (const name of ['one', 'two', 'three']) await api.create('/api/v1/namespaces', { metadata: { name } });
+  for (const name of ['one', 'two']) await api.create('/api/v1/namespaces', { metadata: { name } });
 }, 600_000);
 
 afterAll(async () => {
@@ -52,7 +48,7 @@ interface Operator {
   readonly log: () => string;
 }
 
-async function startOperator(namespace: string, program = 'src/main.ts'): Promise<Operator> {
+async function startOperator(namespace: string): Promise<Operator> {
   const [port = 0] = await freePorts(1);
   const health = `127.0.0.1:${String(port)}`;
   const flags = [
@@ -62,13 +58,12 @@ async function startOperator(namespace: string, program = 'src/main.ts'): Promis
     '--metrics-address=127.0.0.1:0',
     '--debug-address=127.0.0.1:0',
   ];
-  const operator = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', program, ...flags], {
+  const operator = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', 'src/main.ts', ...flags], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   running.push(operator);
   let log = '';
   operator.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
-  logs.push(() => log);
   const page = () =>
     fetch(`http://${health}/readyz`).then(
       (answer) => answer.text(),
@@ -106,25 +101,3 @@ test('the first operator takes no Lease until its CRDs fit. The second changes n
   expect(lease.object).toMatchObject({ spec: { holderIdentity: 'one/etcd-operator' } });
   expect(second.log()).not.toContain('"msg":"decided"');
 }, 120_000);
-
-test('with the Lease in default, the second release works beside them, and never in the same namespace', async () => {
-  const earlier = join(await buildEarlierRelease(() => undefined, 'second-release'), 'bundle/main.js');
-  const lease = '/apis/coordination.k8s.io/v1/namespaces/default/leases/all-namespaces.etcdoperator.dev';
-  expect((await api.patch(lease, { spec: { holderIdentity: 'three/etcd-operator' } })).message).toBe('');
-  const third = await startOperator('three', earlier);
-  await third.waitForLog('Another operator works in the namespace default: etcd-operator in the namespace one.');
-  const cluster = {
-    apiVersion: 'etcdoperator.dev/v1alpha1',
-    kind: 'EtcdCluster',
-    metadata: { name: 'etcd' },
-    spec: {},
-  };
-  await api.create(clustersPath.replace('default', 'two'), cluster);
-  const saying = (pattern: RegExp) => logs.filter((log) => pattern.test(log())).length;
-  const inTwo = /"two\/etcd".*"msg":"decided"/;
-  await until('one to decide, and two to leave the namespace to it', () => {
-    const counts = [saying(inTwo), saying(/Another operator works in the namespace two/)];
-    return Promise.resolve(counts[0] === 0 || counts[1] !== 2 ? { seen: counts.join() } : { is: true });
-  });
-  expect([saying(/"default\/etcd".*"msg":"decided"/), saying(inTwo)]).toEqual([1, 1]);
-}, 600_000);

@@ -18,7 +18,7 @@ beforeAll(async () => {
   helm = (await ensureBinaries(['helm'], (line) => console.log(line)))('helm', 'helm');
 }, 600_000);
 
-describe('of 0.1.0', () => {
+describe('of the previous release', () => {
   test('each value has the default that it had', async () => {
     const today: unknown = parse(await readFile(`${chart}/values.yaml`, 'utf8'));
     expect(today).toMatchObject(parse(releasedText('chart-defaults.yaml')));

@@ -48,7 +48,7 @@ const common = {
   builds: ['helm'],
   group: 'operator',
   onlyLocal: true,
-  prepare: (report) => buildEarlierRelease(report, 'previous-release'),
+  prepare: buildEarlierRelease,
 } satisfies Partial<Scenario>;
 
 export const helmUpgrades: readonly Scenario[] = [
@@ -144,7 +144,7 @@ async function installEarlier(
 ): Promise<void> {
   const { local } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
-  const earlier = await prepareEarlierRelease((line) => run.logProgress(line), 'previous-release');
+  const earlier = await prepareEarlierRelease((line) => run.logProgress(line));
   await Promise.all(earlier.archives.map((archive) => local.loadImage(archive)));
   const folder = await mkdtemp(join(tmpdir(), 'earlier-chart-'));
   run.atEnd(async () => {

@@ -1,8 +1,7 @@
 // A client Service of the type LoadBalancer, with real EndpointSlices and a model of the load balancer: through an
-// upgrade of the operator, a rollout, and a rollback of the operator. The upgrade is from 0.2.0, the last release whose
-// Service does not select the label `serving`.
+// upgrade of the operator, a rollout, and a rollback of the operator.
 import { labels } from '../../../src/crd/labels.ts';
-import { prepareEarlierRelease } from '../../support/e2e/earlier-release.ts';
+import { buildEarlierRelease } from '../../support/e2e/earlier-release.ts';
 import { clientEndpoints } from '../../support/e2e/endpoints.ts';
 import { applyCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
@@ -38,12 +37,9 @@ export const loadBalancer: Scenario = {
   level: 'full',
   group: 'operator',
   onlyLocal: true,
-  prepare: async (report) => {
-    await prepareEarlierRelease(report, 'fourth-release');
-    await prepareEarlierRelease(report, 'previous-release');
-  },
+  prepare: buildEarlierRelease,
   run: async (run) => {
-    await installEarlierRelease(run, 'fourth-release');
+    await installEarlierRelease(run);
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, service });
     await changeOperator(run, replaceOperator(run));
 
@@ -58,7 +54,7 @@ export const loadBalancer: Scenario = {
     });
     await expectPodsRecreated(run, 'etcd', before);
 
-    await changeOperator(run, installEarlierRelease(run, 'previous-release'));
+    await changeOperator(run, installEarlierRelease(run));
     assertInvariant((await endpointsOf(run)).length === 3, 'the rollback has taken members out of the Service');
     await expectServedThroughout(writer, 3);
   },

@@ -2,7 +2,7 @@
 // a restore.
 import { labels } from '../../../src/crd/labels.ts';
 import { imageReference } from '../../../tools/build/images.ts';
-import { buildEarlierRelease, type PinnedRelease } from '../../support/e2e/earlier-release.ts';
+import { buildEarlierRelease } from '../../support/e2e/earlier-release.ts';
 import { applyCluster, getCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import {
@@ -46,7 +46,7 @@ import { tenantClientOf, startPasswordWriter, tryWrite } from '../../support/ten
 const common = {
   group: 'operator',
   onlyLocal: true,
-  prepare: (report) => buildEarlierRelease(report, 'previous-release'),
+  prepare: buildEarlierRelease,
 } satisfies Partial<Scenario>;
 
 const clusters = ['etcd', 'old', standbyName];
@@ -57,7 +57,7 @@ export const upgradeWithAgents: Scenario = {
   name: 'operator-upgrade-with-agents',
   level: 'extended',
   run: async (run) => {
-    const { oldImage, newImage, changeImage, backup, migration } = await beginWith(run, 'previous-release');
+    const { oldImage, newImage, changeImage, backup, migration } = await beginWithPreviousRelease(run);
     await changeImage(oldImage, newImage);
     await changeImage(newImage, oldImage);
     await backup.restoresAllWrites('rolled-back');
@@ -65,21 +65,6 @@ export const upgradeWithAgents: Scenario = {
     await Promise.all([backup.restores(), migration.switches()]);
   },
 };
-
-/** The older releases that have agents. upgrade-from-first-release.ts has the upgrade from the first release. */
-const olderReleases = ['second-release', 'third-release', 'fourth-release'] as const;
-
-export const upgradesFromOlderReleases = olderReleases.map((release): Scenario => ({
-  ...common,
-  name: `operator-upgrade-${release}`,
-  level: 'full',
-  prepare: (report) => buildEarlierRelease(report, release),
-  run: async (run) => {
-    const { oldImage, newImage, changeImage, backup, migration } = await beginWith(run, release);
-    await changeImage(oldImage, newImage);
-    await Promise.all([backup.restores(), migration.switches()]);
-  },
-}));
 
 /**
  * Old agents usually run only for seconds after the upgrade. Here `--agent-image` keeps them, and the old feeder does
@@ -90,7 +75,7 @@ export const upgradeWithOldAgents: Scenario = {
   name: 'operator-upgrade-old-agents',
   level: 'full',
   run: async (run) => {
-    const agentImage = await installEarlierRelease(run, 'previous-release');
+    const agentImage = await installEarlierRelease(run);
     const [backup, migration] = await Promise.all([beginBackup(run), beginMigration(run)]);
     await replaceOperator(run, { agentImage });
     await waitUntilObserved(run, clusters);
@@ -107,7 +92,7 @@ export const upgradeDuringRestore: Scenario = {
   level: 'full',
   run: async (run) => {
     const { api, namespace } = run;
-    await installEarlierRelease(run, 'previous-release');
+    await installEarlierRelease(run);
     await createWithBackup(run, 3);
     const writer = await startWriter(run, 'etcd');
     const { time, written } = await timeBeforeMistake(run, writer);
@@ -131,9 +116,9 @@ export const upgradeDuringRestore: Scenario = {
   },
 };
 
-/** Under this release, `etcd` gets a continuous backup and an EtcdUser, and `old` becomes the source of a migration. */
-async function beginWith(run: ScenarioRun, release: PinnedRelease) {
-  const oldImage = await installEarlierRelease(run, release);
+/** `etcd` gets a continuous backup and an EtcdUser, and `old` becomes the source of a migration. */
+async function beginWithPreviousRelease(run: ScenarioRun) {
+  const oldImage = await installEarlierRelease(run);
   const [backup, migration] = await Promise.all([beginBackup(run), beginMigration(run)]);
   const starts = await restartFingerprints(run, clusters);
   /** Runs another image with the CRDs and roles of this checkout, and expects that nothing is interrupted. */
@@ -179,9 +164,7 @@ async function beginBackup(run: ScenarioRun) {
       await waitUntilSettled(run, 'before');
       await expectBeforeMistake(run, 'before', written);
       const now = await waitForBackedUp(run, 'True HistoryOnTime');
-      // The second release counted a base from the second in which it ended, which is one too early.
-      const startsAlike = Date.parse(now.from ?? '') - Date.parse(from ?? '') <= 1_000;
-      assertInvariant(startsAlike && now.interruptions === undefined, `the backup is ${JSON.stringify(now)}`);
+      assertInvariant(now.from === from && now.interruptions === undefined, `the backup is ${JSON.stringify(now)}`);
     },
   };
 }

@@ -1,4 +1,4 @@
-// An earlier release as its users have it: built from its commit, by its own tools, with its own lockfile and its
+// The previous release as its users have it: built from its commit, by its own tools, with its own lockfile and its
 // default version of etcd. The cache folder keeps the result, because a commit never changes.
 import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
@@ -7,12 +7,10 @@ import type { Report } from '../../../tools/build/binaries.ts';
 import { moveIntoCache, touchAndPrune } from '../../../tools/build/cache.ts';
 import { cacheFolder, checkout, versions } from '../../../tools/build/catalog.mjs';
 import { runStreaming } from '../../../tools/build/command.ts';
-import { hasPrebuilt } from '../../../tools/build/conda.mjs';
 import { writeOperatorImage } from '../../../tools/build/images.ts';
 import { exec } from '../../../tools/cluster/exec.ts';
-import { nodeOfEarlierReleases } from '../../../tools/preflight/node.mjs';
 
-/** The images and manifests that install an earlier release of the operator, for upgrade tests. */
+/** The images and manifests that install the previous release of the operator, for upgrade tests. */
 export interface EarlierRelease {
   /** What the image of the operator is called. */
   readonly image: string;
@@ -22,56 +20,47 @@ export interface EarlierRelease {
   readonly manifests: string;
 }
 
-/** Which earlier release of the operator a test upgrades from: a key of tools/versions.json. */
-export type PinnedRelease = `${'first' | 'second' | 'third' | 'fourth' | 'previous'}-release`;
-
-/** Builds an earlier release of the operator unless it is cached, and returns its image archives and manifests. */
-export async function prepareEarlierRelease(
-  report: Report,
-  release: PinnedRelease = 'first-release',
-): Promise<EarlierRelease> {
-  const folder = await buildEarlierRelease(report, release);
+/** Builds the previous release of the operator unless it is cached, and returns its image archives and manifests. */
+export async function prepareEarlierRelease(report: Report): Promise<EarlierRelease> {
+  const folder = await buildEarlierRelease(report);
   // Not the tag of this checkout, so the agents of each operator run the image of that operator.
-  const image = `etcdoperator.dev/etcd-operator:${release}`;
+  const image = 'etcdoperator.dev/etcd-operator:previous-release';
   const copyBundle = async (target: string) => {
     await cp(join(folder, 'bundle'), target, { recursive: true });
-    // Earlier bundles lack this folder.
-    await mkdir(join(target, 'packages'), { recursive: true });
     return [];
   };
-  const node = hasPrebuilt() ? nodeOfEarlierReleases() : process.execPath;
-  const operator = await writeOperatorImage(image, copyBundle, node);
+  const operator = await writeOperatorImage(image, copyBundle);
   return { image, archives: [operator, join(folder, 'etcd.tar')], manifests: join(folder, 'manifests') };
 }
 
 /** Writes the chart of the previous release below this folder. Resolves to the folder of the chart. */
 export async function previousChart(folder: string): Promise<string> {
-  return extractFromRelease('previous-release', 'charts/etcd-operator', folder);
+  return extractFromRelease('charts/etcd-operator', folder);
 }
 
-/** Writes one path of a release's commit below this folder. Resolves to the path there. */
-export async function extractFromRelease(release: PinnedRelease, path: string, folder: string): Promise<string> {
-  const commit = await commitOf(versions[release]);
+/** Writes one path of the previous release below this folder. Resolves to the path there. */
+export async function extractFromRelease(path: string, folder: string): Promise<string> {
+  const commit = await previousCommit();
   await exec('git', ['archive', `--output=${join(folder, 'release.tar')}`, commit, path], { cwd: checkout });
   await exec('tar', ['--extract', '--file=release.tar'], { cwd: folder });
   return join(folder, path);
 }
 
 /**
- * Builds an earlier release of the operator from its commit, which is slow, unless it is cached. Resolves to its folder
+ * Builds the previous release of the operator from its commit, which is slow, unless it is cached. Resolves to its folder
  * in the cache.
  */
-export async function buildEarlierRelease(report: Report, release: PinnedRelease = 'first-release'): Promise<string> {
-  const commit = await commitOf(versions[release]);
-  // Each release has its own name, because the cache keeps only two entries of a name.
-  const folder = join(cacheFolder(), 'earlier', `${release}-${commit.slice(0, 12)}`);
+export async function buildEarlierRelease(report: Report): Promise<string> {
+  const commit = await previousCommit();
+  const folder = join(cacheFolder(), 'earlier', `previous-release-${commit.slice(0, 12)}`);
   if (!existsSync(folder)) await buildReleaseCommit(commit, folder, report);
   await touchAndPrune(folder);
   return folder;
 }
 
-/** Resolves a release to its Git commit hash. If Git does not find it, the error has advice for shallow clones. */
-async function commitOf(release: string): Promise<string> {
+/** Resolves the previous release to its Git commit hash. If Git does not find it, the error has advice for shallow clones. */
+async function previousCommit(): Promise<string> {
+  const release = versions['previous-release'];
   try {
     return (await exec('git', ['rev-parse', '--verify', `${release}^{commit}`], { cwd: checkout })).trim();
   } catch (error) {
@@ -81,7 +70,7 @@ async function commitOf(release: string): Promise<string> {
 }
 
 /**
- * A script that writes the etcd image archive of an earlier release. It runs in the sources of that release, whose Go
+ * A script that writes the etcd image archive of the previous release. It runs in the sources of that release, whose Go
  * module pins the version.
  */
 const etcdImageScript = `

@@ -1,19 +1,19 @@
-// Replaces the operator of an earlier release with that of this checkout, and notices what has changed meanwhile.
+// Replaces the operator of the previous release with that of this checkout, and notices what has changed meanwhile.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkout } from '../../../tools/build/catalog.mjs';
-import { prepareEarlierRelease, type PinnedRelease } from './earlier-release.ts';
+import { prepareEarlierRelease } from './earlier-release.ts';
 import { assertInvariant } from './failures.ts';
 import { memberPods } from './members.ts';
 import { installOperatorVersion, lastDump, operatorPodNames } from './operator.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
-/** Replaces the operator with an earlier release until the end of the scenario. Resolves to that release's image. */
-export async function installEarlierRelease(run: ScenarioRun, release: PinnedRelease): Promise<string> {
+/** Replaces the operator with the previous release until the end of the scenario. Resolves to that release's image. */
+export async function installEarlierRelease(run: ScenarioRun): Promise<string> {
   const { local } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
-  const earlier = await prepareEarlierRelease((line) => run.logProgress(line), release);
+  const earlier = await prepareEarlierRelease((line) => run.logProgress(line));
   await Promise.all(earlier.archives.map((archive) => local.loadImage(archive)));
   run.atEnd(() => installOperatorVersion(run));
   await replaceOperator(run, earlier);
@@ -63,7 +63,7 @@ export async function restartFingerprints(run: ScenarioRun, clusters: readonly s
   );
 }
 
-/** What the changelog says of a version whose Pods differ from those of an earlier release. */
+/** What the changelog says of a version whose Pods differ from those of the previous release. */
 const restartAnnouncement = 'All members restart once';
 
 /** Compares two results of `restartFingerprints`. Members are allowed to restart only if the changelog announces it. */

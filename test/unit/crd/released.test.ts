@@ -1,18 +1,16 @@
-// Today's CRDs have all that those of earlier releases had, and accept what those stored. A new or changed rule of an
+// Today's CRDs have all that those of the previous release had, and accept what it stored. A new or changed rule of an
 // old field needs `unlessStored`. The test data never changes: its lines are what `crdOutlineOf` returns for
-// manifests/crd of each release.
+// manifests/crd of that release.
 import { readdirSync, readFileSync } from 'node:fs';
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { unlessStored } from '../../../src/crd/schema/schema.ts';
 import { breakingChanges, crdOutlineOf, type Keywords, type CrdElement } from '../../support/crd-outline.ts';
-import { releasedLines, releasedPath, releases } from '../../support/released.ts';
+import { releasedLines, releasedPath } from '../../support/released.ts';
 
-describe.each(releases)('the CRDs break nothing of %s', (release) => {
-  test.each(readdirSync(releasedPath('crd', release)))('%s', (file) => {
-    const released = releasedLines(`crd/${file}`, release).map((line): CrdElement => JSON.parse(line));
-    const today = readFileSync(`manifests/crd/${file.replace('.jsonl', '.yaml')}`, 'utf8');
-    expect(breakingChanges(released, crdOutlineOf(today))).toEqual([]);
-  });
+test.each(readdirSync(releasedPath('crd')))('the CRD breaks nothing of %s', (file) => {
+  const released = releasedLines(`crd/${file}`).map((line): CrdElement => JSON.parse(line));
+  const today = readFileSync(`manifests/crd/${file.replace('.jsonl', '.yaml')}`, 'utf8');
+  expect(breakingChanges(released, crdOutlineOf(today))).toEqual([]);
 });
 
 const changed = (before: Keywords, now: Keywords) => breakingChanges([['a', before]], [['a', now]]);

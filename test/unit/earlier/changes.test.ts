@@ -1,6 +1,7 @@
-// What e83b45fb has begun without an EtcdOperation ends under this version, and what it has finished stays as it is.
+// What the previous release has begun without an EtcdOperation ends under this version, and what it has finished stays
+// as it is.
 import { expect, test } from '@jest/globals';
-import { podKind, secretKind } from '../../../src/kube/objects.ts';
+import { claimKind, podKind, secretKind } from '../../../src/kube/objects.ts';
 import { snapshotEntries } from '../../support/fakes/restore.ts';
 import { identityOf, listAll } from '../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, reconcileUntil, untilSettled } from '../../support/loop/loop-end.ts';
@@ -12,7 +13,6 @@ import { finishedChange, interruptedChanges, type InterruptedOperation } from '.
 import { releasedText } from '../../support/released.ts';
 import { sampleOf, sampleOneIn } from '../../support/sampling.ts';
 
-const release = 'e83b45fb';
 const slowMachine = 240_000;
 
 async function fromEachPoint(
@@ -41,7 +41,7 @@ async function untilIdle({ env, certificates, operator }: SecuredCluster, ports:
 test(
   'a new cluster gets the data of its snapshot',
   async () =>
-    fromEachPoint(await interruptedChanges('from-snapshot', release), async (env, after) => {
+    fromEachPoint(await interruptedChanges('from-snapshot'), async (env, after) => {
       await untilSettled(env, new TestOperator(env));
       await expectCompleteCluster(env, 3, after);
       const { members = [] } = await statusIn(env);
@@ -54,9 +54,9 @@ test(
 test(
   'a rebalancing ends with the member that it has begun with',
   async () => {
-    const points = await interruptedChanges('rebalance', release);
+    const points = await interruptedChanges('rebalance');
     const pods = await Promise.all(points.map(({ env }) => namesIn(env, podKind)));
-    const members = await namesIn(await finishedChange('rebalance', release), podKind);
+    const members = await namesIn(await finishedChange('rebalance'), podKind);
     // An attempt whose Pod was never created ends by its time limit instead.
     await fromEachPoint(points.slice(pods.findIndex(({ length }) => length === 4)), async (env, after) => {
       await reconcileUntil(env, new TestOperator(env), async () => {
@@ -71,9 +71,21 @@ test(
 );
 
 test(
+  'a shrink of the volumes ends',
+  async () =>
+    fromEachPoint(sampleOneIn(4, await interruptedChanges('shrink')), async (env, after) => {
+      await untilSettled(env, new TestOperator(env));
+      await expectCompleteCluster(env, 3, after);
+      const sizes = (await listAll(env, claimKind)).map(({ spec }) => spec?.resources?.requests?.['storage']);
+      expect({ after, sizes }).toEqual({ after, sizes: ['4Gi', '4Gi', '4Gi'] });
+    }),
+  slowMachine,
+);
+
+test(
   'a change to a peer issuer ends with its certificate on each member',
   async () =>
-    fromEachPoint(sampleOneIn(4, await interruptedChanges('peer-issuer', release)), async (env, after) => {
+    fromEachPoint(sampleOneIn(4, await interruptedChanges('peer-issuer')), async (env, after) => {
       const cluster = new SecuredCluster(env);
       const ports = new PeerPorts(cluster);
       await untilIdle(cluster, ports);
@@ -83,22 +95,25 @@ test(
   slowMachine,
 );
 
-test.each(['peer-issuer', 'supplied-ca'])('after %s, no Pod and no Secret is replaced', async (name) => {
-  const env = await finishedChange(name, release);
-  const stateOf = async () => ({
-    ...(await identityOf(env)),
-    secrets: (await listAll(env, secretKind)).map(({ metadata, data }) => [metadata?.name, data]),
-  });
-  const before = await stateOf();
-  const cluster = new SecuredCluster(env);
-  await untilIdle(cluster, new PeerPorts(cluster));
-  expect(await stateOf()).toEqual(before);
-  expect(before.pods).toHaveLength(3);
-});
+test.each(['no-tls', 'client-tls', 'users', 'peer-issuer', 'supplied-ca'])(
+  'after %s, no Pod and no Secret is replaced',
+  async (name) => {
+    const env = await finishedChange(name);
+    const stateOf = async () => ({
+      ...(await identityOf(env)),
+      secrets: (await listAll(env, secretKind)).map(({ metadata, data }) => [metadata?.name, data]),
+    });
+    const before = await stateOf();
+    const cluster = new SecuredCluster(env);
+    await untilIdle(cluster, new PeerPorts(cluster));
+    expect(await stateOf()).toEqual(before);
+    expect(before.pods).toHaveLength(3);
+  },
+);
 
 test('the timers in the Lease continue under their names', async () => {
-  const env = await finishedChange('member-down', release);
-  const note = releasedText('notes/timers.json', release);
+  const env = await finishedChange('member-down');
+  const note = releasedText('notes/timers.json');
   const operator = new TestOperator(env);
   operator.memory.inherit(note, env.now);
   await runReconciles(env, operator, 2);
@@ -107,5 +122,12 @@ test('the timers in the Lease continue under their names', async () => {
   const before: Record<string, number> = JSON.parse(note)[key];
   const now: Record<string, number> = JSON.parse(operator.memory.handoverNote(env.now) ?? '{}')[key] ?? {};
   const continued = Object.entries(before).filter(([timer, seconds]) => (now[timer] ?? 0) > seconds);
-  expect(continued.map(([timer]) => timer.split(' ')[0])).toEqual(['down', 'unready', 'stray']);
+  expect(continued.map(([timer]) => timer.split(' ')[0])).toEqual([
+    'unrouted',
+    'unready',
+    'down',
+    'stray',
+    'unserved',
+    'unserved',
+  ]);
 });

@@ -1,6 +1,8 @@
 // Continuous backups of format 1 still open, with a task as bc0428a2 wrote it.
 // test/contract/history/history-earlier.test.ts restores them.
 import { expect, test } from '@jest/globals';
+import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
+import { continuousRangesOf } from '../../../src/agent/history/continuous-ranges.ts';
 import { historyFolderOf, parseHistoryIndex } from '../../../src/agent/history/names.ts';
 import { listKeyChanges } from '../../../src/agent/keys/list-changes.ts';
 import { tasks } from '../../fixtures/bc0428a2/agents.ts';
@@ -48,6 +50,12 @@ async function indexOf(history: HistoryName) {
 test('the markers of 492795a5 name each encryption key, the oldest first', async () => {
   const { keyChanges } = await indexOf('rekeyed');
   expect(keyChanges.map(({ keys }) => keys)).toEqual([['db976286'], ['82e4793a']]);
+});
+
+test('the summary of 63d94ddaf saves the lists of old hours', async () => {
+  const catalog = new HistoryCatalog((await releasedHistory('summarized')).store, stored.destination, stored.cluster);
+  expect(continuousRangesOf(await catalog.listAll())).toHaveLength(1);
+  expect(catalog.hasUsedSummaries).toBe(true);
 });
 
 test('the markers of d08fb86c name a backlog as the cause of an interruption', async () => {

@@ -1,6 +1,6 @@
-// The names of earlier releases that scripts, alerts and stored objects contain are still there.
+// The names of the previous release that scripts, alerts and stored objects contain are still there.
 import { globSync, readFileSync } from 'node:fs';
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import {
   annotations,
@@ -14,7 +14,7 @@ import { phases } from '../../../src/crd/schema/phases.ts';
 import { reasons } from '../../../src/crd/reasons.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { alerts } from '../../../tools/monitoring/alerts.ts';
-import { releasedText, releases } from '../../support/released.ts';
+import { releasedText } from '../../support/released.ts';
 
 const conditions: { controller: string; types: string[]; reasons: string[] }[] = parse(releasedText('conditions.yaml'));
 
@@ -32,27 +32,26 @@ const today: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-describe.each(releases)('of %s', (release) => {
-  const names: Record<string, string[]> = parse(releasedText('names.yaml', release));
-  const metrics: Record<string, string[]> = parse(releasedText('metrics.yaml', release));
+const names: Record<string, string[]> = parse(releasedText('names.yaml'));
+const metrics: Record<string, string[]> = parse(releasedText('metrics.yaml'));
 
-  test.each(Object.entries(names))('no name of %s is missing', (kind, released) => {
-    expect(released.filter((name) => today[kind]?.includes(name) !== true)).toEqual([]);
-  });
+test.each(Object.entries(names))('no name of %s is missing', (kind, released) => {
+  expect(released.filter((name) => today[kind]?.includes(name) !== true)).toEqual([]);
+});
 
-  test('each metric has its type and its labels', () => {
-    const { registry } = createMetrics();
-    for (const [name, [type, ...labelNames]] of Object.entries(metrics)) {
-      const metric = { type, labelNames: expect.arrayContaining(labelNames) };
-      expect({ [name]: registry.getSingleMetric(name) }).toMatchObject({ [name]: metric });
-    }
-  });
+test('each metric has its type and its labels', () => {
+  const { registry } = createMetrics();
+  for (const [name, [type, ...labelNames]] of Object.entries(metrics)) {
+    const metric = { type, labelNames: expect.arrayContaining(labelNames) };
+    expect({ [name]: registry.getSingleMetric(name) }).toMatchObject({ [name]: metric });
+  }
 });
 
 // They have no table. This notices a new name. The tests of each controller say when it reports which.
 test.each(conditions)('the sources of the $controller controller have its conditions', (released) => {
   const files = globSync([`src/controllers/${released.controller}/**/*.ts`, 'src/crd/health.ts']);
   const sources = files.map((file) => readFileSync(file, 'utf8')).join('');
-  const words = [...released.types.map((type) => ` ${type}: `), ...released.reasons.map((reason) => `'${reason}'`)];
-  expect(words.filter((word) => !sources.includes(word))).toEqual([]);
+  const isQuoted = (name: string) => sources.includes(`'${name}'`);
+  expect(released.types.filter((type) => !sources.includes(` ${type}: `) && !isQuoted(type))).toEqual([]);
+  expect(released.reasons.filter((reason) => !isQuoted(reason))).toEqual([]);
 });

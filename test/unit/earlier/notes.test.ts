@@ -15,14 +15,19 @@ import type { Lease } from '../../../src/kube/objects.ts';
 import { replicaOwning, parseHeartbeats } from '../../../src/kube/sharding/shard-table.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { recorderLines as laterLines } from '../../fixtures/492795a5/agents.ts';
+import { recorderLines as summarizedLines } from '../../fixtures/63d94ddaf/agents.ts';
 import { recorderLines } from '../../fixtures/bc0428a2/agents.ts';
 import { recorderLines as backlogLines } from '../../fixtures/d08fb86c/agents.ts';
 import { historyJustEnabled } from '../../support/loop/history.ts';
-import { laterReleases, releasedLines, releasedText } from '../../support/released.ts';
+import { releasedLines, releasedText, releasesWithNotes } from '../../support/released.ts';
 
-test.each(laterReleases)('each latch of %s on a PVC is read', (release) => {
+/** These annotations describe the PVC itself, and are no latches. */
+const ofClaim: readonly string[] = [annotations.storageHash, annotations.requestedClass, annotations.shrinkGeneration];
+
+test.each(releasesWithNotes)('each latch of %s on a PVC is read', (release) => {
   for (const line of releasedLines('notes/pvc-annotations.jsonl', release)) {
-    const { [annotations.storageHash]: _, ...latches }: Record<string, string> = JSON.parse(line);
+    const stored: Record<string, string> = JSON.parse(line);
+    const latches = Object.fromEntries(Object.entries(stored).filter(([name]) => !ofClaim.includes(name)));
     expect(latchAnnotations(latchOf({ metadata: { annotations: latches } }))).toMatchObject(latches);
   }
 });
@@ -57,14 +62,14 @@ test('a file counts as damaged only by the note of its second crash', () => {
   expect(files.filter((file) => file !== undefined)).toEqual(['WAL', 'Database']);
 });
 
-test.each(laterReleases)('the ConfigMap of a history of %s is read', (release) => {
+test.each(releasesWithNotes)('the ConfigMap of a history of %s is read', (release) => {
   for (const line of releasedLines('notes/history-configmaps.jsonl', release)) {
     const configMap = JSON.parse(line);
     expect(parseHistoryNote(configMap)).toMatchObject(JSON.parse(configMap.data['history.json']));
   }
 });
 
-const withBase = [...recorderLines, ...laterLines, ...backlogLines]
+const withBase = [...recorderLines, ...laterLines, ...backlogLines, ...summarizedLines]
   .map(({ history }) => history)
   .filter(({ newestBase }) => newestBase !== undefined);
 
@@ -93,8 +98,8 @@ test('the Lease says how many shards each replica serves', () => {
   expect([replicaOwning(lease, 'prod'), replicaOwning(lease, 'default')]).toEqual(['a', 'b']);
 });
 
-test('the timers of a member that is down continue', () => {
-  const note = releasedText('notes/timers.json', 'bc0428a2');
+test.each(['bc0428a2', 'e83b45fb'] as const)('the timers of %s for a member that is down continue', (release) => {
+  const note = releasedText('notes/timers.json', release);
   const memory = new ClusterMemory(() => true);
   memory.inherit(note, 0);
   expect(JSON.parse(memory.handoverNote(0) ?? '')).toEqual(JSON.parse(note));

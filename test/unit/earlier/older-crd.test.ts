@@ -1,9 +1,8 @@
-// An operator that cannot read CRDs can run on those of bc0428a2, which refuse a status with any newer field.
+// An operator that cannot read CRDs can run on older ones, which refuse a status with any newer field.
 import { expect, test } from '@jest/globals';
 import { withoutNewerFields } from '../../../src/controllers/cluster/report/older-crd.ts';
 import { clusterStatusSchema } from '../../../src/crd/schema/status.ts';
 import { isRecord } from '../../../src/values/deep-equal.ts';
-import { releasedLines } from '../../support/released.ts';
 
 interface Schema {
   readonly properties?: Readonly<Record<string, object>>;
@@ -22,10 +21,11 @@ function pathsOf(value: unknown, path: string): readonly string[] {
   return [path, ...fields.flatMap(([name, each]) => pathsOf(each, `${path}.${name}`))];
 }
 
-test('the fallback of the status has only fields that bc0428a2 declares', () => {
-  const declared = new Set(releasedLines('crd/etcdclusters.jsonl', 'bc0428a2').map((line) => JSON.parse(line)[0]));
-  const undeclared = (status: unknown) => pathsOf(status, 'v1alpha1.status').filter((path) => !declared.has(path));
+test('the fallback of the status leaves out newer fields at each depth, and keeps the others', () => {
   const full = Object(withAllFields(clusterStatusSchema));
-  expect(undeclared(full)).toContain('v1alpha1.status.highestRevision');
-  expect(undeclared(withoutNewerFields(full))).toEqual([]);
+  const kept = pathsOf(withoutNewerFields(full), 'status');
+  const newer = ['status.highestRevision', 'status.members[].heldBackBy', 'status.plan.also[].progress'];
+  expect(pathsOf(full, 'status')).toEqual(expect.arrayContaining(newer));
+  expect(newer.filter((path) => kept.includes(path))).toEqual([]);
+  expect(kept).toEqual(expect.arrayContaining(['status.clusterID', 'status.members[].name', 'status.tls.clientMode']));
 });

@@ -1,4 +1,4 @@
-// An EtcdOperation that an earlier release has begun succeeds under this version, whichever was its last write.
+// An EtcdOperation that the previous release has begun succeeds under this version, whichever was its last write.
 // @level extended
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../src/crd/labels.ts';
@@ -11,7 +11,6 @@ import { at, TestOperator, type TestEnv } from '../../support/loop/loop.ts';
 import { withOperations, operationOf, OperationControllerHarness } from '../../support/loop/operations.ts';
 import { sourceRef } from '../../support/loop/ready-standby.ts';
 import { interruptedOperations } from '../../support/released-operations.ts';
-import { laterReleases, type Release } from '../../support/released.ts';
 import { sampleOf } from '../../support/sampling.ts';
 
 const slowMachine = 240_000;
@@ -31,12 +30,8 @@ async function finish(env: TestEnv, after: string): Promise<void> {
 }
 
 /** Runs the current controllers from each point of the recording to the end, and then the check. */
-async function finishEach(
-  release: Release,
-  name: string,
-  check: (env: TestEnv, after: string) => Promise<void>,
-): Promise<void> {
-  const interrupted = await interruptedOperations(name, release);
+async function finishEach(name: string, check: (env: TestEnv, after: string) => Promise<void>): Promise<void> {
+  const interrupted = await interruptedOperations(name);
   expect(interrupted).not.toEqual([]);
   for (const { env, after } of sampleOf(interrupted)) {
     await finish(env, after);
@@ -61,16 +56,16 @@ const preparedPodsIn = async (env: TestEnv) =>
     .map(({ metadata }) => metadata?.uid ?? '')
     .sort();
 
-test.each(laterReleases)(
-  'a Restore in place of %s',
-  (release) => finishEach(release, 'restore', (env, after) => expectReplaced(env, after, snapshotEntries)),
+test(
+  'a Restore in place',
+  () => finishEach('restore', (env, after) => expectReplaced(env, after, snapshotEntries)),
   slowMachine,
 );
 
 test.each(['restore', 'recover-quorum'])(
-  'the Pods that e83b45fb has prepared in %s become the members',
+  'the Pods that were prepared in %s become the members',
   async (name) => {
-    const copies = await interruptedOperations(name, 'e83b45fb');
+    const copies = await interruptedOperations(name);
     const prepared = await Promise.all(copies.map(({ env }) => preparedPodsIn(env)));
     const index = prepared.findIndex(({ length }) => length === 3);
     const { env } = copies[index] ?? {};
@@ -81,19 +76,16 @@ test.each(['restore', 'recover-quorum'])(
   slowMachine,
 );
 
-test.each(laterReleases)(
-  'a RecoverQuorum of %s',
-  (release) =>
-    finishEach(release, 'recover-quorum', (env, after) =>
-      expectReplaced(env, after, [{ type: 'write', key: 'key-1' }]),
-    ),
+test(
+  'a RecoverQuorum',
+  () => finishEach('recover-quorum', (env, after) => expectReplaced(env, after, [{ type: 'write', key: 'key-1' }])),
   slowMachine,
 );
 
-test.each(laterReleases)(
-  'a Switch of %s',
-  (release) =>
-    finishEach(release, 'switch', async (env, after) => {
+test(
+  'a Switch',
+  () =>
+    finishEach('switch', async (env, after) => {
       const { isFenced, isPromoted, violations } = env.feeders.switch;
       const serves = (await env.others.get(serviceKind, sourceRef)).spec?.selector?.[labels.cluster];
       const end = { after, isFenced, isPromoted, violations, serves };
@@ -104,9 +96,9 @@ test.each(laterReleases)(
 );
 
 test(
-  'a Restart of d08fb86c, which leaves no member out of the client Service',
+  'a Restart, which leaves no member out of the client Service',
   () =>
-    finishEach('d08fb86c', 'restart', async (env, after) => {
+    finishEach('restart', async (env, after) => {
       await expectCompleteCluster(env, 3, after);
       const ready = (await listObjects(env, podKind)).map(
         ({ status }) => status?.conditions?.find(({ type }) => type === 'Ready')?.status,

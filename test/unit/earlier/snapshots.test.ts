@@ -30,8 +30,8 @@ test.each([
     dataDir: join(volume.path, 'data'),
   };
   const answer = await fetchSnapshot(task, {
-    store: await openStore(destination, { volume: releasedPath('snapshots/store'), credentials: '', ca: '' }),
-    identities: releasedPath('snapshots/identities'),
+    store: await openStore(destination, { volume: releasedPath('snapshots/store', '0.1.0'), credentials: '', ca: '' }),
+    identities: releasedPath('snapshots/identities', '0.1.0'),
     progress: () => undefined,
     stopping: new AbortController().signal,
   });
