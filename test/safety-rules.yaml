@@ -1301,3 +1301,8 @@ test/unit/controllers/cluster/loop/admission/metadata-at-creation.test.ts:
   - a value that admission overrides restarts no Pod that is still starting
 test/unit/controllers/cluster/loop/admission/overridden-volumes.test.ts:
   - a member whose StorageClass or volume size admission has overridden is not replaced again
+test/unit/controllers/cluster/loop/tls/omitted-modes.test.ts:
+  - a new cluster has mutual TLS unless its spec says Disabled
+  - an omitted TLS mode neither turns TLS off nor locks clients out
+test/unit/controllers/cluster/assess/kept-tls-modes.test.ts:
+  - a cluster that has lost its members or its status keeps its TLS modes

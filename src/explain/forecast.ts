@@ -3,7 +3,7 @@ import { isInMemory } from '../controllers/cluster/assess/medium.ts';
 import { isVoter, leaderOf, voterCount } from '../controllers/cluster/assess/members.ts';
 import { isOutdated, needsNewPod } from '../controllers/cluster/assess/outdated.ts';
 import { isResizable, resizeImpossibleReason } from '../controllers/cluster/assess/rollout/resize.ts';
-import { currentTLS } from '../controllers/cluster/assess/tls/tls.ts';
+import { currentTLS, wantedTLS } from '../controllers/cluster/assess/tls/tls.ts';
 import { nextVersionOf, upgradePath } from '../controllers/cluster/assess/versions/upgrade-path.ts';
 import {
   isVolumeTooSmall,
@@ -11,7 +11,6 @@ import {
   storageReplacementReason,
 } from '../controllers/cluster/assess/storage/volumes.ts';
 import { isHibernated, isPaused, specProblems, wantedSize } from '../controllers/cluster/assess/wanted.ts';
-import { wantedTLS } from '../controllers/cluster/desired/tls.ts';
 import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { departureOf } from '../controllers/cluster/rules/membership/leaving.ts';
@@ -94,7 +93,7 @@ const needsTLSChangeOrMove = (o: Observed, m: ObservedMember): boolean =>
  */
 function tlsRestartCount(o: Observed, m: ObservedMember): number {
   const now = currentTLS(m);
-  const wanted = wantedTLS(o.cluster.spec);
+  const wanted = wantedTLS(o);
   return Math.max(
     Math.abs(peerModes.indexOf(now.peer) - peerModes.indexOf(wanted.peer)),
     Math.abs(clientModes.indexOf(now.client) - clientModes.indexOf(wanted.client)),

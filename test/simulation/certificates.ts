@@ -1,6 +1,5 @@
 // Simulates the certificate controller between two observations, and detects TLS states in which members could never
 // reach each other.
-import { wantedTLS } from '../../src/controllers/cluster/desired/tls.ts';
 import type { EtcdClusterSpec } from '../../src/crd/schema/etcdcluster.ts';
 import { clientModes, peerModes, type MemberTLS } from '../../src/etcd/tls-arguments.ts';
 import { nextCARotationStep, type CAState, type CARotationStep } from '../../src/pki/authority.ts';
@@ -79,13 +78,14 @@ export function tlsPartitions(w: SimState): readonly string[] {
   return found.flatMap(([sentence, is]) => (is ? [sentence] : []));
 }
 
-export const tlsSpecOf = ({ asks }: ClusterTLS): Pick<EtcdClusterSpec, 'tls'> =>
-  asks === 'Disabled' ? {} : { tls: tlsSpec(asks, 'Require') };
+export const tlsSpecOf = ({ asks }: ClusterTLS): Pick<EtcdClusterSpec, 'tls'> => ({
+  tls: tlsSpec(asks, asks === 'Disabled' ? 'Disabled' : 'Require'),
+});
 
 /** How many restarts the member is away from what the spec asks for. */
 export function restartsLeft({ tls }: SimState, m: SimMember): number {
   if (tls.authorities === 'none') return 0;
-  const wanted = wantedTLS(tlsSpecOf(tls));
+  const wanted = memberTLS(tls.asks === 'Disabled' ? 'Off Off' : `On ${tls.asks}`);
   const is = memberTLS(modesOf(m));
   const steps = Math.max(distance(peerModes, is.peer, wanted.peer), distance(clientModes, is.client, wanted.client));
   const isCurrent = m.pod === 'none' || m.tls.used === 'Off Off' || m.tls.trusts === bundleOf(tls);

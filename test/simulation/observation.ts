@@ -43,7 +43,17 @@ export function observedOf(w: SimState): Observed {
   const cluster = clusterObjectOf(w);
   const nodes = nodesOf(w);
   const membership = isKnown ? membershipOf(w) : ({ known: false, why: 'no member answers' } as const);
-  const half = { now, settings, cluster, members, membership, nodes, ...certificatesOf(w), ...earlierOf(w) };
+  const half = {
+    now,
+    settings,
+    cluster,
+    members,
+    membership,
+    nodes,
+    retained: [],
+    ...certificatesOf(w),
+    ...earlierOf(w),
+  };
   const o = withHelperPods(w, {
     ...half,
     members: needsPeerConnections(half) ? withPeerMetrics(w, members) : members,
@@ -51,7 +61,6 @@ export function observedOf(w: SimState): Observed {
     services: w.services ? services : noServices,
     ...(w.budget === undefined ? {} : { budget: budgetOf(w.budget) }),
     taken: [],
-    retained: [],
     freshNames: freshNames(w.named),
     freshToken: 't',
     ...(hasVersionSnapshot(w) ? { versionSnapshot: { name: backupName, state: snapshotStates[w.backup] } } : {}),

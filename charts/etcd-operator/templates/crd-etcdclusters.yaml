@@ -120,7 +120,7 @@ spec:
                   message: bootstrap.restore needs storage.medium Disk. Set the medium to Disk, or remove bootstrap.restore from a cluster that runs
                 - rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || !has(self.bootstrap.retainedClaims) || self.bootstrap.retainedClaims != 'Adopt'"
                   message: bootstrap.restore starts a new cluster, and bootstrap.retainedClaims Adopt continues an old one. Remove one of them
-                - rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled')"
+                - rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled') || !has(self.auth.enabled) || !has(self.tls) || !has(self.tls.client.mode)"
                   message: "Authentication needs client TLS: set spec.tls.client.mode to Allow or Require"
                   fieldPath: .auth.enabled
                 - rule: "!has(self.bootstrap) || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.policy) || self.bootstrap.fromBackup.policy == 'Never' || (has(self.backup) && has(self.backup.destination))"
@@ -1002,7 +1002,7 @@ spec:
                       description: "Take a snapshot before the version changes, and wait for it. IfDestination: if backup.destination is set. Default: IfDestination."
                       default: IfDestination
                 tls:
-                  description: "Encryption. By default the operator issues all certificates. A renewal needs no restart. Default: no encryption."
+                  description: "Encryption. By default the operator issues all certificates. A renewal needs no restart. Default: mutual TLS for a new cluster. An existing cluster keeps the modes that it has."
                   x-kubernetes-validations:
                     - rule: "!has(self.minVersion) || self.minVersion != 'TLS1.3' || !has(self.cipherSuites)"
                       message: tls.cipherSuites has no effect with TLS1.3, and etcd refuses both together. Remove one of them
@@ -1020,7 +1020,6 @@ spec:
                     client:
                       description: Connections between clients and members.
                       default:
-                        mode: Disabled
                         requireCertificate: true
                         issuer:
                           type: Operator
@@ -1032,8 +1031,7 @@ spec:
                             - Disabled
                             - Allow
                             - Require
-                          description: "Disabled: http. Allow: http and https on the same port, so that applications can change one after another. Require: only https. Default: Disabled."
-                          default: Disabled
+                          description: "Disabled: http. Allow: http and https on the same port, so that applications can change one after another. Require: only https. Default: Require for a new cluster. An existing cluster keeps the mode that it has."
                         requireCertificate:
                           type: boolean
                           description: "Over https, etcd accepts only clients with a certificate. The Secret in status.tls.clientSecret has one. With false and auth.enabled, a password is enough. Default: true."
@@ -1159,8 +1157,7 @@ spec:
                             description: A DNS name or an IP address.
                     peer:
                       description: Connections between members.
-                      default:
-                        mode: Disabled
+                      default: {}
                       type: object
                       properties:
                         mode:
@@ -1168,8 +1165,7 @@ spec:
                           enum:
                             - Disabled
                             - Require
-                          description: "Disabled: http. Require: https, with certificates on both sides. Default: Disabled."
-                          default: Disabled
+                          description: "Disabled: http. Require: https, with certificates on both sides. Default: Require for a new cluster. An existing cluster keeps the mode that it has."
                         issuer:
                           description: "Who issues the certificate between members. Whoever gets one with the same names from this issuer can read and write all data. Another CA restarts the members, a renewal does not. Default: the operator."
                           x-kubernetes-validations:
@@ -3871,7 +3867,7 @@ spec:
                         - reason
                         - message
                 tls:
-                  description: Which members use TLS. Absent without TLS.
+                  description: "How the members use TLS. Without members: how they will. Absent without TLS."
                   type: object
                   properties:
                     peerMode:
@@ -3882,6 +3878,14 @@ spec:
                       type: string
                       maxLength: 253
                       description: "Connections with clients: Disabled, Changing, Allow or Require."
+                    previousPeerMode:
+                      type: string
+                      maxLength: 253
+                      description: "While peerMode is Changing: the last mode that all members had. Without a mode in the spec, they return to it."
+                    previousClientMode:
+                      type: string
+                      maxLength: 253
+                      description: The same for clientMode.
                     clientSecret:
                       type: string
                       maxLength: 253

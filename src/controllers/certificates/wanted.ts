@@ -145,8 +145,10 @@ function serverNames(name: string, namespace: string, domain: string): readonly 
 
 /**
  * The sides (peer, client) that need TLS certificates: as long as the spec asks for them, or a member still has them.
+ * Only the status says what an omitted mode means, so until there is one, nothing is issued or withdrawn.
  */
 export function sidesInUse({ spec: { tls }, status }: Pick<EtcdCluster, 'spec' | 'status'>): readonly TlsSide[] {
+  if (status === undefined && tlsSides.some((side) => tls?.[side].mode === undefined)) return [];
   const modes = { peer: [tls?.peer.mode, status?.tls?.peerMode], client: [tls?.client.mode, status?.tls?.clientMode] };
   return tlsSides.filter((side) => modes[side].some((mode) => mode !== undefined && mode !== 'Disabled'));
 }

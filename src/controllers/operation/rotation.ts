@@ -10,9 +10,9 @@ import { inProgress, progressWithClusterPlan, type OperationProgress } from './p
 
 /** Computes the progress of an EtcdOperation of type RotateCertificates. */
 export function rotateCertificatesProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  if ((cluster.spec.tls ?? cluster.status?.tls) === undefined) {
+  if (cluster.status !== undefined && cluster.status.tls === undefined) {
     const name = cluster.metadata?.name ?? '';
-    const message = `EtcdCluster ${name} has no certificates. Set spec.tls, or delete this operation.`;
+    const message = `EtcdCluster ${name} has no certificates. Set the modes in spec.tls, or delete this operation.`;
     return { kind: 'stalled', reason: 'WaitingForTLS', message };
   }
   return trustsOnlyNewCAs(o)

@@ -135,16 +135,12 @@ export const specDefaults = {
       "properties": {
         "client": {
           "default": {
-            "mode": "Disabled",
             "requireCertificate": true,
             "issuer": {
               "type": "Operator"
             }
           },
           "properties": {
-            "mode": {
-              "default": "Disabled"
-            },
             "requireCertificate": {
               "default": true
             },
@@ -187,13 +183,8 @@ export const specDefaults = {
           }
         },
         "peer": {
-          "default": {
-            "mode": "Disabled"
-          },
+          "default": {},
           "properties": {
-            "mode": {
-              "default": "Disabled"
-            },
             "issuer": {
               "properties": {
                 "type": {

@@ -716,6 +716,8 @@ export const fields = {
     'status.tls',
     'status.tls.peerMode',
     'status.tls.clientMode',
+    'status.tls.previousPeerMode',
+    'status.tls.previousClientMode',
     'status.tls.clientSecret',
     'status.tls.message',
     'status.auth',

@@ -1,9 +1,10 @@
-// What an EtcdUser is allowed to get from its cluster, by their specs alone. Pure.
+// What an EtcdUser is allowed to get from its cluster, by these two objects alone. Pure.
 // The rule of the cluster, the status of the EtcdUser and the plugin all ask here, so they never differ.
 import { rangeOfKey, rangeOfPrefix, type AuthKeyRange } from '../../etcd/auth.ts';
 import { isRangeCovered } from '../../etcd/ranges.ts';
 import { reservedUserNames } from './accounts.ts';
 import type { Grant } from './grants.ts';
+import { clientTLSModeOf } from './tls-modes.ts';
 import type { EtcdCluster } from '../schema/etcdcluster.ts';
 import type { EtcdUser, EtcdUserSpec, LoginMethod } from '../schema/etcduser.ts';
 
@@ -96,11 +97,9 @@ function sameNamespaceAccess(user: EtcdUser, cluster: EtcdCluster | undefined): 
 }
 
 /** What the cluster lacks to have EtcdUsers: client TLS, or authentication. */
-function missingPrerequisiteOf({
-  spec: { tls, auth },
-}: EtcdCluster): 'ClusterWithoutTLS' | 'ClusterWithoutAuthentication' | undefined {
-  if ((tls?.client.mode ?? 'Disabled') === 'Disabled') return 'ClusterWithoutTLS';
-  return auth?.enabled === true ? undefined : 'ClusterWithoutAuthentication';
+function missingPrerequisiteOf(cluster: EtcdCluster): 'ClusterWithoutTLS' | 'ClusterWithoutAuthentication' | undefined {
+  if (clientTLSModeOf(cluster) === 'Disabled') return 'ClusterWithoutTLS';
+  return cluster.spec.auth?.enabled === true ? undefined : 'ClusterWithoutAuthentication';
 }
 
 /** The permissions of an EtcdUser of another namespace, within the key prefixes that the cluster delegates to it. */

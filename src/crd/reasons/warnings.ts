@@ -18,6 +18,10 @@ export const warningReasons = {
     'An object differs from what the operator writes, because an admission policy overrides or refuses the change. Other work continues.',
     'Exempt the object in the message from the policy, or make the spec agree with the policy.',
   ),
+  ClientPortOpen: warning(
+    'The spec omits `tls.client.mode`, and the cluster keeps the http that it had. Without authentication, everybody who can reach port 2379 can read and write all keys.',
+    'Set `spec.tls.client.mode` to Allow, and to Require when all clients use https. To keep http without this warning, set it to Disabled.',
+  ),
   ClockSkew: warning(
     'The clocks of the operator and the API server differ by more than a minute, or a snapshot is dated in the future.',
     'Repair the time synchronization of the nodes. Then delete the snapshots that are dated in the future.',
@@ -95,8 +99,8 @@ export const warningReasons = {
     'If the source has https too, set `standby.endpoints.urls` to that. Otherwise change the password after the takeover.',
   ),
   PeerPortOpen: warning(
-    'Members accept peers without TLS. Despite authentication, everybody who can reach port 2380 can read and write all keys.',
-    'Set `spec.tls.peer.mode` to Require. The warning ends when all members have restarted with https.',
+    'Members accept peers without TLS. Despite authentication or client TLS, everybody who can reach port 2380 can read and write all keys.',
+    'Set `spec.tls.peer.mode` to Require. The warning ends when all members have restarted with https. A cluster without authentication and client TLS has it only while the spec omits the mode.',
   ),
   PermissionsBypassed: warning(
     'With this version of etcd, a user can read and write all keys: through a nested transaction, or as root after filling the database.',

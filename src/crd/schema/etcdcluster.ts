@@ -149,7 +149,7 @@ const specRules: readonly CELRule[] = [
     message: messages.restoreAdopt,
   },
   {
-    rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled')",
+    rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled') || !has(self.auth.enabled) || !has(self.tls) || !has(self.tls.client.mode)",
     message: messages.authTLS,
     fieldPath: '.auth.enabled',
   },

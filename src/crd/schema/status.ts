@@ -120,11 +120,17 @@ const lastSnapshotSchema = object('The newest good snapshot that a schedule has 
   time: time('When the snapshot began. The snapshot has all earlier writes.'),
 });
 
-const tlsStatusSchema = object('Which members use TLS. Absent without TLS.', {
+const tlsStatusSchema = object('How the members use TLS. Without members: how they will. Absent without TLS.', {
   peerMode: openEnum(
     'Connections between members: Disabled, Changing or Require. Changing: members change one after another.',
   ),
   clientMode: openEnum('Connections with clients: Disabled, Changing, Allow or Require.'),
+  previousPeerMode: Type.Optional(
+    openEnum(
+      'While peerMode is Changing: the last mode that all members had. Without a mode in the spec, they return to it.',
+    ),
+  ),
+  previousClientMode: Type.Optional(openEnum('The same for clientMode.')),
   clientSecret: Type.Optional(
     text('The Secret with a certificate for applications: tls.crt, tls.key, and ca.crt to check the members.'),
   ),

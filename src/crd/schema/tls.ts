@@ -49,13 +49,17 @@ const peerIssuerSchema = object(
   { rules: [{ rule: hasFieldsOfTypeCEL, message: messages.peerIssuer }] },
 );
 
+/** The modes have no default in the schema, because that would also reach the clusters that exist. */
+const omittedMode = 'Default: Require for a new cluster. An existing cluster keeps the mode that it has.';
+
 const clientTLSSchema = object(
   'Connections between clients and members.',
   {
-    mode: choice(
-      'Disabled: http. Allow: http and https on the same port, so that applications can change one after another. Require: only https. Default: Disabled.',
-      ['Disabled', 'Allow', 'Require'],
-      { default: 'Disabled' },
+    mode: Type.Optional(
+      choice(
+        `Disabled: http. Allow: http and https on the same port, so that applications can change one after another. Require: only https. ${omittedMode}`,
+        ['Disabled', 'Allow', 'Require'],
+      ),
     ),
     requireCertificate: flag(
       'Over https, etcd accepts only clients with a certificate. The Secret in status.tls.clientSecret has one. With false and auth.enabled, a password is enough. Default: true.',
@@ -90,16 +94,17 @@ const clientTLSSchema = object(
       ),
     ),
   },
-  { default: { mode: 'Disabled', requireCertificate: true, issuer: { type: 'Operator' } } },
+  { default: { requireCertificate: true, issuer: { type: 'Operator' } } },
 );
 
 const peerTLSSchema = object(
   'Connections between members.',
   {
-    mode: choice(
-      'Disabled: http. Require: https, with certificates on both sides. Default: Disabled.',
-      ['Disabled', 'Require'],
-      { default: 'Disabled' },
+    mode: Type.Optional(
+      choice(`Disabled: http. Require: https, with certificates on both sides. ${omittedMode}`, [
+        'Disabled',
+        'Require',
+      ]),
     ),
     issuer: Type.Optional(peerIssuerSchema),
     revocationListSecret: Type.Optional(
@@ -109,7 +114,7 @@ const peerTLSSchema = object(
       ),
     ),
   },
-  { default: { mode: 'Disabled' } },
+  { default: {} },
 );
 
 /** The cipher suites without known weaknesses that etcd accepts from 3.4 to 3.7. */
@@ -128,7 +133,7 @@ const lifetimeBounds = { least: '1d', most: '730d' };
 const renewBeforeBounds = { least: '1h' };
 
 export const tlsSchema = object(
-  'Encryption. By default the operator issues all certificates. A renewal needs no restart. Default: no encryption.',
+  'Encryption. By default the operator issues all certificates. A renewal needs no restart. Default: mutual TLS for a new cluster. An existing cluster keeps the modes that it has.',
   {
     client: clientTLSSchema,
     peer: peerTLSSchema,

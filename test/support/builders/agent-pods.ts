@@ -113,7 +113,12 @@ async function podOfMember(kind: PodKind, { env }: OperatorFixture): Promise<Pod
   const version = '3.6.16';
   const input = { cluster, spec: object.spec, settings, member, version, token: 't', peerURL: 'http://a', program };
   if (kind === 'restore')
-    return desiredRestorePod({ ...input, restore: fromSnapshot, location: foundSnapshot.location });
+    return desiredRestorePod({
+      ...input,
+      restore: fromSnapshot,
+      location: foundSnapshot.location,
+      hasClientTLS: false,
+    });
   if (kind === 'recovery') return desiredRestorePod({ ...input, survivor: 'shop-bbbbb' });
   if (kind === 'reading of a log') return desiredLogReaderPod(input);
   return desiredImagePod({ ...input, uid: 'u', node: 'node-a', versions: [version], since: 0 });

@@ -1,6 +1,7 @@
 // The controller of certificates, for tests of the whole loop.
 import type { CertificateSources } from '../../../src/controllers/certificates/observe.ts';
 import { reconcileCertificates } from '../../../src/controllers/certificates/reconcile.ts';
+import { type ClientTLSMode, type PeerTLSMode } from '../../../src/crd/helpers/tls-modes.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
@@ -55,11 +56,7 @@ export const withCertificates = (operator: TestOperator, certificates: Certifica
 type TLS = NonNullable<EtcdClusterSpec['tls']>;
 
 /** Builds a `spec.tls` with these client and peer modes, and the defaults of the API server. */
-export const tlsSpec = (
-  client: TLS['client']['mode'],
-  peer: TLS['peer']['mode'],
-  more: Partial<TLS['client']> = {},
-): TLS => ({
+export const tlsSpec = (client: ClientTLSMode, peer: PeerTLSMode, more: Partial<TLS['client']> = {}): TLS => ({
   client: { mode: client, requireCertificate: true, issuer: { type: 'Operator' }, ...more },
   peer: { mode: peer },
   duration: '2160h',

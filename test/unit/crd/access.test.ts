@@ -51,7 +51,13 @@ test.each<[string, Omit<UserPermission, 'access'>, boolean]>([
 
 test.each<[string, EtcdUser, EtcdCluster | undefined]>([
   ['ClusterNotFound', userIn('db', everything), undefined],
-  ['ClusterWithoutTLS', userIn('db', everything), clusterWith({})],
+  ['ClusterWithoutTLS', userIn('db', everything), clusterWith({ tls: { client: { mode: 'Disabled' } } })],
+  [
+    'ClusterWithoutTLS',
+    userIn('db', everything),
+    { ...clusterWith({}), status: { observedGeneration: 1, clusterID: 'c1' } },
+  ],
+  ['ClusterWithoutAuthentication', userIn('db', everything), clusterWith({})],
   ['ClusterWithoutAuthentication', userIn('db', everything), clusterWith({ tls })],
   ['PermissionsMissing', userIn('db'), cluster],
   ['PermissionsMissing', userIn('shop', { permissions: [] }), cluster],

@@ -7,10 +7,15 @@ import { unlessStored } from '../../../src/crd/schema/schema.ts';
 import { breakingChanges, crdOutlineOf, type Keywords, type CrdElement } from '../../support/crd-outline.ts';
 import { releasedLines, releasedPath } from '../../support/released.ts';
 
+/** Changes that are made on purpose. Stored objects have these values, so only a new manifest means something else. */
+const removedDefaults = new Set(
+  ['tls.client', 'tls.client.mode', 'tls.peer', 'tls.peer.mode'].map((field) => `v1alpha1.spec.${field}: default`),
+);
+
 test.each(readdirSync(releasedPath('crd')))('the CRD breaks nothing of %s', (file) => {
   const released = releasedLines(`crd/${file}`).map((line): CrdElement => JSON.parse(line));
   const today = readFileSync(`manifests/crd/${file.replace('.jsonl', '.yaml')}`, 'utf8');
-  expect(breakingChanges(released, crdOutlineOf(today))).toEqual([]);
+  expect(breakingChanges(released, crdOutlineOf(today)).filter((change) => !removedDefaults.has(change))).toEqual([]);
 });
 
 const changed = (before: Keywords, now: Keywords) => breakingChanges([['a', before]], [['a', now]]);

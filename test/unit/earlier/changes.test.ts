@@ -3,6 +3,7 @@
 import { expect, test } from '@jest/globals';
 import { claimKind, podKind, secretKind } from '../../../src/kube/objects.ts';
 import { snapshotEntries } from '../../support/fakes/restore.ts';
+import { CertificateControllerHarness, withCertificates } from '../../support/loop/certificates.ts';
 import { identityOf, listAll } from '../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, reconcileUntil, untilSettled } from '../../support/loop/loop-end.ts';
 import { at, TestOperator, type TestEnv } from '../../support/loop/loop.ts';
@@ -42,7 +43,7 @@ test(
   'a new cluster gets the data of its snapshot',
   async () =>
     fromEachPoint(await interruptedChanges('from-snapshot'), async (env, after) => {
-      await untilSettled(env, new TestOperator(env));
+      await untilSettled(env, withCertificates(new TestOperator(env), new CertificateControllerHarness(env)));
       await expectCompleteCluster(env, 3, after);
       const { members = [] } = await statusIn(env);
       const logs = await Promise.all(members.map(async ({ name }) => (await env.kubelet.diskOf(name)).log));

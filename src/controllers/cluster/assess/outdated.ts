@@ -22,6 +22,7 @@ type OutdatedInputs = Pick<
   | 'cluster'
   | 'specSize'
   | 'members'
+  | 'retained'
   | 'membership'
   | 'certificates'
   | 'restart'

@@ -5,8 +5,8 @@
 import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { ReplayOptions, ReplayTarget } from '../../../agent/protocol/replay-task.ts';
 import { identitiesFolder, type FetchTask, type FinishRestoreTask } from '../../../agent/protocol/task.ts';
+import { requiresClientCertificate } from '../../../crd/helpers/tls-modes.ts';
 import type { Destination } from '../../../crd/schema/destination.ts';
-import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import { defaultRevisionJump } from '../../../crd/helpers/recovery.ts';
 import type { Restore } from '../../../crd/schema/restore.ts';
@@ -38,7 +38,6 @@ import {
   survivorVolume,
   type ReadLogOptions,
 } from './survivor-containers.ts';
-import { wantedTLS } from './tls.ts';
 import { ownerReferences } from './user-fields.ts';
 
 /** The names of a restore Pod's containers that run one after another, in their order. */
@@ -55,6 +54,7 @@ interface SnapshotRestoreInput {
   /** Replaces the quota in the checks of the agents. */
   readonly maxDatabaseBytes?: number | undefined;
   readonly restore: Restore;
+  readonly hasClientTLS: boolean;
   readonly location: SnapshotLocation;
   readonly terms?: RestoreTerms;
   readonly lineage?: ReplayOptions['lineage'];
@@ -221,7 +221,7 @@ function snapshotDataSource(input: RestoreContainerInput & SnapshotRestoreInput)
     ...storeMountsOf(from.destination),
     ...secretMount('identities', restore.decryptionSecret, identitiesFolder),
   ];
-  const acceptsAuth = restore.auth === 'TurnOff' || canOperatorLogIn(spec);
+  const acceptsAuth = restore.auth === 'TurnOff' || canOperatorLogIn(input);
   const accepted = { version, quota: input.maxDatabaseBytes ?? quotaOf(spec) ?? 0, acceptsAuth };
   const task: FetchTask = { kind: 'Fetch', ...from, folder: restoreFolderOf(input), dataDir: dataPath, ...accepted };
   const mounts = [dataVolumeMount, ...store.map(({ mount }) => mount)];
@@ -295,8 +295,8 @@ const hasSidecarEtcd = (input: RestorePodInput): boolean =>
  * Whether the operator can get into restored data that has authentication on. With client certificates, the operator is
  * the user root of etcd. Without them, the first member asks for one until the operator has a password.
  */
-const canOperatorLogIn = (spec: EtcdClusterSpec): boolean =>
-  wantedTLS(spec).client !== 'Off' && (spec.tls?.client.requireCertificate === true || spec.auth?.enabled === true);
+const canOperatorLogIn = ({ spec, hasClientTLS }: RestoreContainerInput & SnapshotRestoreInput): boolean =>
+  hasClientTLS && (requiresClientCertificate(spec) || spec.auth?.enabled === true);
 
 /** The container in which etcd's own tool makes the data directory from the snapshot. */
 function restoreToolContainer(input: RestorePodInput): Raw<V1Container> {

@@ -48,12 +48,6 @@ export const noTLS: MemberTLS = { peer: 'Off', client: 'Off' };
 /** Whether a member uses TLS for peers or for clients. */
 export const usesTLS = ({ peer, client }: MemberTLS): boolean => peer !== 'Off' || client !== 'Off';
 
-/** The TLS modes that the spec asks for, after all intermediate steps. */
-export const wantedTLS = ({ tls }: Pick<EtcdClusterSpec, 'tls'>): MemberTLS => ({
-  peer: tls?.peer.mode === 'Require' ? 'On' : 'Off',
-  client: tls === undefined || tls.client.mode === 'Disabled' ? 'Off' : tls.client.mode,
-});
-
 type Annotations = Readonly<Record<string, string | undefined>>;
 
 /** Parses a member's peer and client TLS modes, as recorded on its PVC or its Pod. A missing or unknown mode is Off. */

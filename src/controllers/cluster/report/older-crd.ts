@@ -6,6 +6,7 @@ import type { EtcdClusterStatus } from '../../../crd/schema/status.ts';
 export function withoutNewestFields(status: EtcdClusterStatus): EtcdClusterStatus {
   const older = structuredClone(status);
   deleteFields(older.members ?? [], 'heldBackBy');
+  deleteFields([older.tls], 'previousPeerMode', 'previousClientMode');
   deleteFields([older], 'certificateRenewalDeadline', 'deferredSpecHash', 'recordedStorage');
   return older;
 }

@@ -1,7 +1,6 @@
 // The whole status of an EtcdCluster, from an observation and its plan. Pure.
 import { takesRevisionFromClock } from '../../../crd/helpers/from-backup.ts';
 import type { EtcdClusterStatus, StepStatus } from '../../../crd/schema/etcdcluster.ts';
-import { tlsNames } from '../../../crd/tls-names.ts';
 import { failuresTolerated } from '../../../etcd/quorum.ts';
 import { compareVersionStrings } from '../../../etcd/upgrade-path.ts';
 import { formatBytes, formatExactBytes } from '../../../values/quantity.ts';
@@ -24,16 +23,13 @@ import { areZonesKnown, domainFailuresTolerated } from '../assess/membership/pla
 import { serializeLastGoodSpec, nextTrial } from '../assess/rollout/trial.ts';
 import { nextRecordedStorage } from '../assess/storage/shrink.ts';
 import { neededSpace, throttledSize } from '../assess/storage/space.ts';
-import { tlsInEffect, targetTLS } from '../assess/tls/tls.ts';
+import { tlsInEffect } from '../assess/tls/tls.ts';
 import { upgradePath } from '../assess/versions/upgrade-path.ts';
 import { windowClosedNow, effectiveSize, wantedSize } from '../assess/wanted.ts';
-import { clientURLOfService } from '../desired/names.ts';
 import { memberSelector } from '../desired/services.ts';
-import { usesTLS, wantedTLS } from '../desired/tls.ts';
 import { grownSizeOf } from '../observed/grown-size.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
-import { externalAddressStatus } from '../rules/network/addresses.report.ts';
 import { highestSeen, quorumLossStatusOf, recoveriesOf } from '../rules/outages/quorum-loss.report.ts';
 import { quorumOutageOf } from '../rules/outages/quorum.rule.ts';
 import { downgradeStatusOf } from '../rules/rollout/downgrade.rule.ts';
@@ -49,6 +45,7 @@ import { rebalanceStatusOf } from './placement.ts';
 import { planHistory, planStatus, withOutageImpact, type ReportedFailure } from './plan.ts';
 import { standbyStatusOf, standbyStatusOverlay } from './standby/standby.ts';
 import { switchStatusOf } from './standby/switch.ts';
+import { tlsStatus } from './tls.ts';
 import { warningsOf } from './warnings.ts';
 
 /** Computes the whole status of an EtcdCluster from an observation, its plan and the last failure. */
@@ -282,66 +279,3 @@ function lastComparison({ comparison, members }: Observed): Pick<IntegrityStatus
   });
   return comparison === undefined || found.length === 0 ? {} : { comparedTime: rfc3339(comparison.at), members: found };
 }
-
-// What the status says about TLS.
-
-type TLSStatus = NonNullable<EtcdClusterStatus['tls']>;
-
-/** The status fields for the client endpoint, the TLS modes in effect, and the expiry of certificates. */
-function tlsStatus(
-  o: Observed,
-): Pick<
-  EtcdClusterStatus,
-  'endpoint' | 'externalEndpoints' | 'nodePort' | 'tls' | 'certificateExpiryTime' | 'certificateRenewalDeadline'
-> {
-  const members = tlsInEffect(o);
-  const wanted = targetTLS(o);
-  const scheme = clientSchemeOf(members, wanted.client);
-  const addresses = { endpoint: clientURLOfService(clusterName(o), scheme), ...externalAddressStatus(o, scheme) };
-  if (!usesTLS(wanted) && !members.some(usesTLS)) return addresses;
-  const clientMode = commonTLSMode(members.map(({ client }) => client));
-
-  const tls = withoutUndefined<TLSStatus>({
-    peerMode: commonTLSMode(members.map(({ peer }) => peer)),
-    clientMode,
-    clientSecret:
-      o.certificates === undefined || clientMode === 'Disabled' ? undefined : tlsNames(clusterName(o).name).client,
-    message: tlsStatusMessage(o, clientMode),
-  });
-  const { endsAt, overdueAt } = o.certificates ?? {};
-  if (endsAt === undefined || overdueAt === undefined) return { ...addresses, tls };
-  return { ...addresses, tls, certificateExpiryTime: rfc3339(endsAt), certificateRenewalDeadline: rfc3339(overdueAt) };
-}
-
-/** `status.tls.message`: why clients keep https against the spec, or that both http and https work. */
-function tlsStatusMessage({ cluster: { spec } }: Observed, clientMode: string): string | undefined {
-  if (clientMode === 'Disabled' || clientMode === 'Changing') return undefined;
-  const wanted = wantedTLS(spec).client;
-  if (wanted === 'Off') return httpsKeptMessage;
-  return clientMode === 'Allow' && wanted === 'Allow' ? bothSchemesMessage : undefined;
-}
-
-/** The status message if the spec turns client TLS off, but authentication still needs it. */
-const httpsKeptMessage =
-  'Clients keep https while authentication is on in etcd. To turn it off, set spec.auth.enabled to false.';
-const bothSchemesMessage =
-  'Clients can use http and https. Set spec.tls.client.mode to Require when all clients use https.';
-
-/** The URL scheme that works for clients now. If both work, the one that the spec asks for. */
-function clientSchemeOf(members: readonly { readonly client: string }[], wanted: string): 'http:' | 'https:' {
-  const isOff = ({ client }: { readonly client: string }) => client === 'Off';
-  if (members.some(({ client }) => client === 'Require')) return 'https:';
-  return wanted === 'Off' || members.some(isOff) ? 'http:' : 'https:';
-}
-
-/**
- * The TLS mode of all members, as the API names it. `Changing`: members differ, or are halfway through a change of the
- * mode.
- */
-function commonTLSMode(modes: readonly string[]): string {
-  const [mode = 'Off', ...others] = new Set(modes);
-  return others.length > 0 ? 'Changing' : (apiTLSModeNames[mode] ?? mode);
-}
-
-/** The names of internal TLS modes in the status. */
-const apiTLSModeNames: Readonly<Record<string, string>> = { Off: 'Disabled', Ready: 'Changing', On: 'Require' };

@@ -36,6 +36,7 @@ import {
 import type { Warning } from '../rules/shared/warning.ts';
 import { overriddenVolumeWarning } from '../rules/storage/overridden.report.ts';
 import { growthWarning, quotaWarning, smallVolumeWarning, walWarning } from '../rules/storage/growth.report.ts';
+import { openClientPortWarning, openPeerPortWarning } from '../rules/tls/open-ports.report.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
@@ -61,6 +62,8 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   policyWarnings,
   grantWarnings,
   unusablePasswordWarnings,
+  openClientPortWarning,
+  openPeerPortWarning,
   isolationWarnings,
   lineBreakWarnings,
   addressWarnings,

@@ -2,8 +2,8 @@
 // Danger avoided: a member that knows the operator neither by a certificate nor by a password, or that asks its clients
 // for neither.
 // Why a new Pod is the way back in: docs/decisions/0017-users.md
+import { clientTLSModeOf } from '../../../../crd/helpers/tls-modes.ts';
 import { operatorUser } from '../../../../etcd/auth.ts';
-import { wantedTLS } from '../../desired/tls.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { awaitsAuth, isAuthOn, isBetween34And35, currentAuthNotes, wantsAuth } from './auth.ts';
@@ -17,7 +17,7 @@ const wantsNoCertificates = ({ cluster: { spec } }: Pick<OperatorLoginInputs, 'c
 
 /** The spec asks for authentication with passwords alone. */
 export const wantsPasswordAuth = (o: Pick<OperatorLoginInputs, 'cluster'>): boolean =>
-  wantsAuth(o) && wantsNoCertificates(o) && wantedTLS(o.cluster.spec).client !== 'Off';
+  wantsAuth(o) && wantsNoCertificates(o) && clientTLSModeOf(o.cluster) !== 'Disabled';
 
 /** Whether the operator has created its own etcd user, or has begun to. */
 export const hasOperatorUser = ({ authNotes }: OperatorLoginInputs): boolean => authNotes?.operator !== undefined;

@@ -1,11 +1,11 @@
 // The state of a standby: which members it has, whose data they have, and whether they replicate the source. Pure.
 import type { StandbyBase, StandbyTarget, SourcePosition } from '../../../../agent/protocol/feed-task.ts';
-import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
+import { requiresClientCertificate } from '../../../../crd/helpers/tls-modes.ts';
 import { peerScheme } from '../../../../etcd/tls-arguments.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { clientURL, peerURL } from '../../desired/names.ts';
 import { feederVotesOf } from '../../desired/standby/feeder.ts';
-import { operatorTLSIdentity, notedTLS, peerChecksOf, peerIdentity, wantedTLS } from '../../desired/tls.ts';
+import { operatorTLSIdentity, notedTLS, peerChecksOf, peerIdentity } from '../../desired/tls.ts';
 import { isQuarantined, type ReplicationNote, type ReplicatedPosition } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -13,6 +13,7 @@ import { dataLossReason } from '../data.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { isRunning } from '../diagnosis/server.ts';
 import { clusterName } from '../identity.ts';
+import { wantedTLS } from '../tls/tls.ts';
 import { isHibernated } from '../wanted.ts';
 
 /** The fields of an observation that show the phase and the feeder of a standby cluster. */
@@ -147,7 +148,7 @@ export function describeStandbyForFeeder(o: Observed): StandbyTarget {
   const cluster = clusterName(o);
   const first = standbyMembers(o).find(({ latch }) => latch.copyOf);
   const extent = (first && replicatedPositionOf(o, first)) ?? positionFromStatus(o);
-  const tls = first === undefined ? wantedTLS(o.cluster.spec) : notedTLS(first.latch);
+  const tls = first === undefined ? wantedTLS(o) : notedTLS(first.latch);
   const { serverName } = operatorTLSIdentity(cluster, tls);
   const scheme = tls.client === 'Off' ? 'http:' : 'https:';
   return {
@@ -185,7 +186,8 @@ function positionFromStatus({ cluster, standby }: Observed): ReplicationNote {
  * Whether the operator can still log in if the source has authentication on. With the users of the source, etcd knows
  * the operator by its certificate, or by the password of root.
  */
-export function acceptsSourceAuth(spec: EtcdClusterSpec): boolean {
+export function acceptsSourceAuth(o: Observed): boolean {
+  const { spec } = o.cluster;
   const knowsRoot = spec.auth?.enabled === true && spec.auth.rootPasswordSecret !== undefined;
-  return wantedTLS(spec).client !== 'Off' && (spec.tls?.client.requireCertificate === true || knowsRoot);
+  return wantedTLS(o).client !== 'Off' && (requiresClientCertificate(spec) || knowsRoot);
 }

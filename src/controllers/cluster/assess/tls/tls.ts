@@ -2,32 +2,38 @@
 // Danger avoided: members that cannot talk to each other. A member with https accepts only members with certificates.
 // So a member takes a step only when all others are at most one step behind.
 // Why one step at a time: docs/decisions/0015-certificates.md
+import type { TLSModes } from '../../../../crd/helpers/tls-modes.ts';
 import { clientModes, peerModes, peerScheme, type MemberTLS } from '../../../../etcd/tls-arguments.ts';
-import {
-  notedTLS,
-  noTLS,
-  peerChecksOf,
-  trustHash,
-  usesTLS,
-  wantedTLS,
-  type Authorities,
-  type PodTLS,
-} from '../../desired/tls.ts';
+import { notedTLS, noTLS, peerChecksOf, trustHash, usesTLS, type Authorities, type PodTLS } from '../../desired/tls.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { isAuthOn } from '../auth/auth.ts';
-import { areFirstMembersFinal, isFormerMember } from '../identity.ts';
+import { isFormerMember } from '../identity.ts';
 import { isVoter } from '../members.ts';
+import { keptTLSModes } from './kept-modes.ts';
 
+/** The fields of an observation that decide what an omitted TLS mode means. */
+type WantedTLSInputs = Pick<Observed, 'cluster' | 'members' | 'membership' | 'retained'>;
 /** The fields of an observation that decide the next TLS modes of a member. */
-type TLSInputs = Pick<Observed, 'cluster' | 'members' | 'membership' | 'certificates' | 'auth'>;
+type TLSInputs = WantedTLSInputs & Pick<Observed, 'certificates' | 'auth'>;
+
+/** The TLS modes after all intermediate steps: those of the spec, and where it omits one, what the cluster keeps. */
+export function wantedTLS(o: WantedTLSInputs): MemberTLS {
+  const { tls } = o.cluster.spec;
+  const peer = tls?.peer.mode ?? keptModes(o).peer;
+  const client = tls?.client.mode ?? keptModes(o).client;
+  return { peer: peer === 'Require' ? 'On' : 'Off', client: client === 'Disabled' ? 'Off' : client };
+}
+
+/** The last TLS modes that all members had. For a new cluster: the defaults. */
+export const keptModes = (o: WantedTLSInputs): TLSModes => keptTLSModes(o, tlsOfCurrentMembers(o));
 
 /**
  * The peer and client TLS modes that the members change to. With authentication, members keep https: the certificate of
  * the operator is its user.
  */
-export function targetTLS(o: Pick<TLSInputs, 'cluster' | 'members' | 'auth'>): MemberTLS {
-  const wanted = wantedTLS(o.cluster.spec);
+export function targetTLS(o: Omit<TLSInputs, 'certificates'>): MemberTLS {
+  const wanted = wantedTLS(o);
   const isNeeded = isAuthOn(o) && o.members.some((m) => currentTLS(m).client !== 'Off');
   return wanted.client === 'Off' && isNeeded ? { ...wanted, client: 'Allow' } : wanted;
 }
@@ -58,13 +64,17 @@ export const isTLSKnown = ({ pod, claim }: ObservedMember): boolean => (pod ?? c
 const knownTLSOf = (members: readonly ObservedMember[]): readonly MemberTLS[] =>
   members.filter(isTLSKnown).map(currentTLS);
 
-/**
- * The TLS modes of the members, for the status. After the loss of all members: the target, which the restored one gets.
- */
+const tlsOfCurrentMembers = (o: WantedTLSInputs): readonly MemberTLS[] =>
+  knownTLSOf(o.members.filter((m) => !isFormerMember(o, m)));
+
+/** The TLS modes of the members, for the status. Without any member: the target, which the next one gets. */
 export function tlsInEffect(o: TLSInputs): readonly MemberTLS[] {
-  const known = knownTLSOf(o.members.filter((m) => !isFormerMember(o, m)));
-  return known.length === 0 && areFirstMembersFinal(o) ? [targetTLS(o)] : known;
+  const known = tlsOfCurrentMembers(o);
+  return known.length === 0 ? [targetTLS(o)] : known;
 }
+
+/** Whether a member uses TLS, or is going to. */
+export const needsCertificates = (o: TLSInputs): boolean => [targetTLS(o), ...tlsOfCurrentMembers(o)].some(usesTLS);
 
 /** How a new member uses TLS. Without a membership list, it must fit to all members that etcd has known. */
 export const tlsOfNewMember = (o: TLSInputs): MemberTLS =>

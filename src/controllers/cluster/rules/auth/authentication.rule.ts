@@ -20,8 +20,7 @@ import {
 import { isOperatorPasswordSet, needsOperatorPassword } from '../../assess/auth/login.ts';
 import { isHealthy, isVoter } from '../../assess/members.ts';
 import { membersToUpdate } from '../../assess/outdated.ts';
-import { currentTLS } from '../../assess/tls/tls.ts';
-import { wantedTLS } from '../../desired/tls.ts';
+import { currentTLS, wantedTLS } from '../../assess/tls/tls.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { recordAuthNotes, type AuthStep } from '../../steps/auth/auth.ts';
 import { act, stalled, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
@@ -109,12 +108,14 @@ function postponeAuthChanges(
   const isSecret = passwords.length > 0 || added.some(({ kind }) => kind === 'User');
   if (!isSecret || o.members.some((m) => m.name === via && hasClientTLS(m))) return undefined;
   const message = `The operator sends passwords only over https. So these users and roles change later: ${names}.`;
-  if (wantedTLS(o.cluster.spec).client !== 'Off') return waitForAuthentication(message);
-  return stalled('PasswordsNeedTLS', message, {
+  return wantedTLS(o).client === 'Off' ? stallWithoutClientTLS(message) : waitForAuthentication(message);
+}
+
+const stallWithoutClientTLS = (message: string): RuleVerdict =>
+  stalled('PasswordsNeedTLS', message, {
     next: 'The operator continues when members accept https.',
     action: 'Set spec.tls.client.mode to Allow.',
   });
-}
 
 const authChangeSteps = ({ added, removed, passwords }: AuthChanges, via: string): readonly AuthStep[] => [
   ...added.map((entry) => ({ kind: 'ChangeAuth', via, entry, isWanted: true }) as const),
@@ -151,6 +152,8 @@ const awaitsRollout = (o: Observed): boolean =>
 /** Enables authentication once the members and the operator's own user are ready for it. */
 function enableAuthentication(o: Observed, via: string): RuleVerdict | undefined {
   if (!wantsAuth(o) || isAuthOn(o)) return undefined;
+  if (wantedTLS(o).client === 'Off')
+    return stallWithoutClientTLS('Authentication stays off: it needs https, and the cluster keeps http for clients.');
   if (awaitsRollout(o))
     return waitForAuthentication('Authentication stays off until all members have client TLS and the current spec.');
   if (needsOperatorPassword(o) && !isOperatorPasswordSet(o))

@@ -3,6 +3,7 @@ import { delegatedPrefixes } from '../../../../crd/helpers/access.ts';
 import { maxUserBytes } from '../../../../crd/helpers/accounts.ts';
 import { passwordSeedSecretName } from '../../../../crd/helpers/grants.ts';
 import { annotatedSuccessorOf } from '../../../../crd/helpers/replacement.ts';
+import { requiresClientCertificate } from '../../../../crd/helpers/tls-modes.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
 import { etcdUserRolePrefix } from '../../../../etcd/auth.ts';
 import { joinKey } from '../../../../values/object-key.ts';
@@ -168,7 +169,7 @@ function reservedRoleWarning({ cluster }: Observed): GrantWarning | undefined {
  * That of a former tenant stays valid.
  */
 const hasNamelessCertificates = (o: Observed): boolean =>
-  o.cluster.spec.tls?.client.requireCertificate === true &&
+  requiresClientCertificate(o.cluster.spec) &&
   (o.cluster.status?.tenants !== undefined || accountsOf(o).some(({ login }) => login === 'Password'));
 
 /** Warns that the user `server` has roles, which the JSON gateway of etcd lends to unauthenticated calls. */

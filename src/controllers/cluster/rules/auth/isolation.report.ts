@@ -1,13 +1,10 @@
 // Warnings for a cluster with authentication: what a user, or any client, can do beyond its permissions. Pure.
 // docs/security.md has the details of each.
 import type { Reason } from '../../../../crd/reasons.ts';
-import { peerPort } from '../../../../etcd/arguments.ts';
 import { minorOf, minors } from '../../../../etcd/versions.ts';
 import { fixedPatchOf, isVulnerable, type Vulnerability } from '../../../../etcd/vulnerabilities.ts';
 import { isAuthOn, wantsAuth } from '../../assess/auth/auth.ts';
 import { voterVersions } from '../../assess/members.ts';
-import { currentTLS } from '../../assess/tls/tls.ts';
-import { wantedTLS } from '../../desired/tls.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Warning } from '../shared/warning.ts';
 
@@ -51,14 +48,12 @@ const watchExposure: Exposure = {
   cause: 'a user who can read one key can watch all keys after that key',
 };
 
-/** Warns of an open peer port and of vulnerable etcd versions, which let users exceed their permissions. */
+/** Warns of vulnerable etcd versions, which let users exceed their permissions. */
 export function isolationWarnings(o: Observed): readonly Warning[] {
   if (!wantsAuth(o) && !isAuthOn(o)) return [];
   const versions = voterVersions(o);
   const [worst] = keyExposures.flatMap((exposure) => exposureWarning(exposure, versions) ?? []);
-  return [openPeerPortWarning(o), worst, exposureWarning(watchExposure, versions)].filter(
-    (warning) => warning !== undefined,
-  );
+  return [worst, exposureWarning(watchExposure, versions)].filter((warning) => warning !== undefined);
 }
 
 function exposureWarning(
@@ -75,21 +70,5 @@ function exposureWarning(
     reason,
     message: `${impact}: with etcd ${version}, ${cause}. ${fix === undefined ? `No patch of ${minor} has all fixes.` : `etcd ${fix} has the fix.`}`,
     action: `Set spec.version to ${newest} or newer.`,
-  };
-}
-
-/**
- * Warns while members accept peers without TLS: etcd checks no user for raft messages. On the way to https, a member
- * listens with http until its second restart.
- */
-function openPeerPortWarning(o: Observed): Warning | undefined {
-  const isWanted = wantedTLS(o.cluster.spec).peer === 'On';
-  if (isWanted && o.members.every((m) => m.pod === undefined || currentTLS(m).peer === 'On')) return undefined;
-  return {
-    reason: 'PeerPortOpen',
-    message: `Everybody who can reach port ${String(peerPort)} of a member can read and write all keys without a login: members accept peers without TLS.`,
-    action: isWanted
-      ? 'Wait until all members have restarted for spec.tls.peer.mode. If they do not, status.plan says why.'
-      : 'Set spec.tls.peer.mode to Require.',
   };
 }

@@ -1,8 +1,10 @@
 // Status messages for a spec that removes the delegations and also disables authentication. Pure.
 // Danger avoided: without authentication, the certificate of a tenant opens the keys of all others.
+import { requiresClientCertificate } from '../../../../crd/helpers/tls-modes.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { isAuthOn } from '../../assess/auth/auth.ts';
 import { namespacesOfTenants } from '../../assess/auth/tenants.ts';
+import { wantedTLS } from '../../assess/tls/tls.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { wait, type Held } from '../shared/rule.ts';
 
@@ -35,7 +37,7 @@ export function waitForTenants(o: Observed): Held | undefined {
  */
 export function formerTenantsWarning(o: Observed) {
   const { spec, status } = o.cluster;
-  const needsCertificate = spec.tls?.client.mode === 'Require' && spec.tls.client.requireCertificate;
+  const needsCertificate = wantedTLS(o).client === 'Require' && requiresClientCertificate(spec);
   if (status?.tenants === undefined || status.auth === undefined || isAuthOn(o) || !needsCertificate) return undefined;
   return {
     reason: 'TenantsHaveAllRights',

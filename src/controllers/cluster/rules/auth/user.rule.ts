@@ -3,7 +3,7 @@
 // that refuse the password of the operator.
 import { locksOutOperator, wantsPasswordAuth } from '../../assess/auth/login.ts';
 import { formatMemberNames, voters } from '../../assess/members.ts';
-import { wantedTLS } from '../../desired/tls.ts';
+import { wantedTLS } from '../../assess/tls/tls.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { kubectl, clusterResourceRef } from '../shared/commands.ts';
 import { stalled, wait, type Rule } from '../shared/rule.ts';
@@ -16,7 +16,7 @@ export const userRule: Rule = {
     const asking = voters(o).filter((m) => m.answer.asksForUser === true && !locksOutOperator(o, m));
     if (asking.length === 0) return undefined;
     const { tls } = o.cluster.spec;
-    const isOff = wantedTLS(o.cluster.spec).client === 'Off';
+    const isOff = wantedTLS(o).client === 'Off';
     const isAsked = !isOff && (tls?.client.requireCertificate !== false || wantsPasswordAuth(o));
     if (isAsked)
       return wait(

@@ -6,6 +6,7 @@ import { durationMs } from '../../../../values/duration.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { backupSizeThatGrows } from '../../assess/storage/growth.ts';
 import { clusterName } from '../../assess/identity.ts';
+import { wantedTLS } from '../../assess/tls/tls.ts';
 import { hasDatabaseOnly, survivorOf } from '../outages/survivors.ts';
 import { specForMember } from '../../assess/storage/volumes.ts';
 import type { RestorePodInput, RestoreTerms } from '../../desired/restore-pod.ts';
@@ -51,9 +52,9 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
       ...(restore && { restore }),
       replaced: Math.max(0, replaced - 1),
     };
-  return (
-    location && restore && { ...input, restore, location, terms: restoreTermsOf(o), lineage: lineageOf(o, restore) }
-  );
+  if (location === undefined || restore === undefined) return undefined;
+  const hasClientTLS = wantedTLS(withProvenSpec(o)).client !== 'Off';
+  return { ...input, restore, location, hasClientTLS, terms: restoreTermsOf(o), lineage: lineageOf(o, restore) };
 }
 
 /**

@@ -8,10 +8,10 @@ import { memberProblem } from '../../assess/diagnosis/messages.ts';
 import { awaits } from '../../assess/diagnosis/server.ts';
 import { presumedVoters } from '../../assess/members.ts';
 import { formatChangedFields, trialOf } from '../../assess/rollout/trial.ts';
-import { targetTLS } from '../../assess/tls/tls.ts';
+import { targetTLS, wantedTLS } from '../../assess/tls/tls.ts';
 import { specProblems } from '../../assess/wanted.ts';
 import { imagePodName } from '../../desired/names.ts';
-import { notedTLS, usesTLS, wantedTLS } from '../../desired/tls.ts';
+import { notedTLS, usesTLS } from '../../desired/tls.ts';
 import type { ObservedMember, PreparedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { hasTimerLasted, timer } from '../../observed/timers.ts';
@@ -79,7 +79,7 @@ export function waitUntilDataCanMove(o: Observed, context: RestoreContext): Held
 /** Other fields can depend on the edit, as `auth` does on `tls`. */
 export function waitForValidSettings(o: Observed, context: RestoreContext): Held | undefined {
   const proven = withProvenSpec(o);
-  const [had, wants] = [proven, o].map(({ cluster }) => wantedTLS(cluster.spec).client !== 'Off');
+  const [had, wants] = [proven, o].map((each) => wantedTLS(each).client !== 'Off');
   const lacksTLS = o.cluster.spec.auth?.enabled === true && had !== wants && wants === true;
   return hasUnprovenEdit(o) && (lacksTLS || specProblems(proven).length > 0)
     ? waitForRollout(o, context, 'the last settings no longer fit the cluster')

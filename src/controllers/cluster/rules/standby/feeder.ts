@@ -11,11 +11,12 @@ import type { PodVariants } from '../../../agent-pod/pod.ts';
 import { isStartOverdue, describeWaitProblem } from '../../../agent-pod/state.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { standbyMembers, replicationLagMs, isStandbyCluster, isSwitching } from '../../assess/standby/standby.ts';
+import { wantedTLS } from '../../assess/tls/tls.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { feederName } from '../../desired/names.ts';
 import { addedSelectors } from '../../desired/services.ts';
 import { desiredFeederService, feederPods } from '../../desired/standby/feeder.ts';
-import { notedTLS, wantedTLS } from '../../desired/tls.ts';
+import { notedTLS } from '../../desired/tls.ts';
 import { fieldNamesOn, isAsDesired, removedFields, withInherited } from '../../desired/user-fields.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { hasSameTask, feederPodHashes, type FeederPod, type StandbyFacts } from '../../observed/standby/standby.ts';
@@ -98,7 +99,7 @@ function desiredFeederPods(o: Observed, { program, secret }: StandbyFacts, numbe
   const endpoints = spec.standby?.endpoints;
   if (program === undefined || endpoints === undefined) return undefined;
   const first = standbyMembers(o).find(({ claim }) => claim !== undefined);
-  const tls = first === undefined ? wantedTLS(spec) : notedTLS(first.latch);
+  const tls = first === undefined ? wantedTLS(o) : notedTLS(first.latch);
   return feederPods({
     cluster: clusterName(o),
     spec,

@@ -20,10 +20,9 @@ import {
   areAllReplicating,
 } from '../../assess/standby/standby.ts';
 import { externalSourceAddresses, answeringSourcePods } from '../../assess/standby/switch.ts';
-import { currentTLS } from '../../assess/tls/tls.ts';
+import { currentTLS, wantedTLS } from '../../assess/tls/tls.ts';
 import { isClusterBeingDeleted, isPaused, specProblems } from '../../assess/wanted.ts';
 import { quotaOf } from '../../desired/arguments.ts';
-import { wantedTLS } from '../../desired/tls.ts';
 import type { Observed } from '../../observed/observed.ts';
 import {
   stopPodsAdvice,
@@ -96,7 +95,7 @@ const movesClients = ({ cluster: { spec } }: Observed): boolean => (spec.standby
 function urlSchemeObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
   const { spec } = o.cluster;
   if (!movesClients(o)) return [];
-  const modes = [wantedTLS(spec), ...standbyMembers(o).map(currentTLS)].map(({ client }) => client);
+  const modes = [wantedTLS(o), ...standbyMembers(o).map(currentTLS)].map(({ client }) => client);
   return spec.standby?.endpoints?.urls[0]?.startsWith('https:') === true
     ? obstacleIf(
         modes.includes('Off'),
@@ -335,9 +334,9 @@ function fencedSnapshotNotes({ standby }: Observed): readonly string[] {
  * A note if the source protects its data with users or TLS, and the standby has no peer TLS. The members and the votes
  * of the feeder then accept raft messages from anybody.
  */
-function openPeerPortNotes({ cluster: { spec }, standby }: Observed): readonly string[] {
-  const hasTLS = spec.standby?.endpoints?.urls.some((url) => url.startsWith('https:')) === true;
-  if (wantedTLS(spec).peer === 'On' || !(hasTLS || standby?.state?.source?.hasAuth === true)) return [];
+function openPeerPortNotes(o: Observed): readonly string[] {
+  const hasTLS = o.cluster.spec.standby?.endpoints?.urls.some((url) => url.startsWith('https:')) === true;
+  if (wantedTLS(o).peer === 'On' || !(hasTLS || o.standby?.state?.source?.hasAuth === true)) return [];
   return [
     'Everybody who can reach the peer ports of this standby can read and change its data, which the source protects with users or TLS. Set spec.tls.peer.mode to Require. The standby then begins again.',
   ];

@@ -4,6 +4,7 @@
 import { labels } from '../../../../crd/labels.ts';
 import { isAlarmRaised } from '../../assess/integrity/alarms.ts';
 import { clusterName } from '../../assess/identity.ts';
+import { wantedTLS } from '../../assess/tls/tls.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { replacementOf, storedSuccessor } from '../../observed/standby/fence.ts';
@@ -50,8 +51,6 @@ function deleteSourceAdvice(o: Observed): string {
   const when = isToStore ? 'the condition BackedUp has the reason Replaced' : 'the switch is complete';
   // A successor that keeps the old CA names these Secrets, and Kubernetes deletes them with their owner.
   const first =
-    (o.cluster.spec.tls?.client.mode ?? 'Disabled') === 'Disabled'
-      ? ''
-      : 'First move the new cluster and all clients off the TLS Secrets of this one. ';
+    wantedTLS(o).client === 'Off' ? '' : 'First move the new cluster and all clients off the TLS Secrets of this one. ';
   return `${first}When ${when} and you no longer need the old data, run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}.`;
 }

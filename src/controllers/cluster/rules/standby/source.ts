@@ -171,7 +171,7 @@ function stallIfSourceUnfit(o: Observed, { version, size, hasAuth }: SourceState
       `the source runs etcd ${version}, and etcd ${own} cannot read its data`,
       newerVersionAdvice(version),
     );
-  if (hasAuth && !acceptsSourceAuth(spec))
+  if (hasAuth && !acceptsSourceAuth(o))
     return stallOnUnfitSource(
       'the source has authentication on, and the operator would have no user',
       sourceAuthAdvice,

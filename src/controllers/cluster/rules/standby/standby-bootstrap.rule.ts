@@ -147,7 +147,7 @@ function restoreBaseToMember(
     token,
     base,
     voters,
-    acceptsAuth: acceptsSourceAuth(o.cluster.spec),
+    acceptsAuth: acceptsSourceAuth(o),
   };
   const earlier = o.members.filter((each) => !members.includes(each)).map(({ name }) => name);
   const placement = restorePlacement(cluster, earlier);

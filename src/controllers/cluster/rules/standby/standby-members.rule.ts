@@ -25,7 +25,8 @@ import {
   standbyMemberNames,
 } from '../../assess/standby/standby.ts';
 import { hasFailedBootCheck } from '../../assess/integrity/starts.ts';
-import { notedTLS, wantedTLS } from '../../desired/tls.ts';
+import { wantedTLS } from '../../assess/tls/tls.ts';
+import { notedTLS } from '../../desired/tls.ts';
 import { isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -169,7 +170,7 @@ function recordNewMembers(o: Observed, why: string): RuleVerdict {
 
 /** The cause for a rebuild if TLS modes, size, version or storage have changed in the spec. */
 export function standbySpecChangeCause(o: Observed, { version, size, storage }: Bootstrap): string | undefined {
-  const tls = wantedTLS(o.cluster.spec);
+  const tls = wantedTLS(o);
   if (standbyMembers(o).some(({ claim, latch }) => claim !== undefined && !deepEqual(notedTLS(latch), tls)))
     return 'The modes in spec.tls have changed.';
   const isSame = deepEqual(withoutUndefined<BootstrapSettings>({ version, size, storage }), wantedStandbySettings(o));

@@ -1,6 +1,6 @@
 // Reports TLS Secrets that are missing, wrong, or belong to others, while the members still have good certificates.
-// Everything else is more urgent.
-import { haveAllCertificates } from '../../assess/tls/tls.ts';
+// Everything else is more urgent. Without TLS, the controller of certificates has stopped, and its last report is stale.
+import { haveAllCertificates, needsCertificates } from '../../assess/tls/tls.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import type { Rule } from '../shared/rule.ts';
 import { reportCertificateProblem, waitForPeerCertificates } from './tls.ts';
@@ -10,7 +10,7 @@ export const secretsRule: Rule = {
   does: 'Reports Secrets for TLS that members cannot use.',
   avoids: 'Certificates expire, or an edit has no effect, and the status does not say so.',
   decide: (o) =>
-    isHibernated(o) || !haveAllCertificates(o)
+    isHibernated(o) || !needsCertificates(o) || !haveAllCertificates(o)
       ? undefined
       : (reportCertificateProblem(o) ?? waitForPeerCertificates(o)),
 };

@@ -69,11 +69,17 @@ function stallOnIssuanceRefusal(o: Observed, unmet: UnmetNeeds = []): Held | und
   if (certificates?.refusal === undefined) return undefined;
   return stalled('MissingPermission', `The operator cannot issue or renew certificates: ${certificates.refusal}.`, {
     next: 'The operator tries again at least every minute. Certificates stay valid until they expire.',
-    action: isQuotaRefusal(certificates.refusal)
-      ? `Raise the quota that the message names: ${kubectl(o, 'describe resourcequotas')}. The canary for a new certificate needs one more Secret.`
-      : 'Allow what the message names. The roles for that are in the Helm chart and in `manifests/rbac`.',
+    action: issuanceRefusalAdvice(o, certificates.refusal),
     lacks: unmet,
   });
+}
+
+function issuanceRefusalAdvice(o: Observed, refusal: string): string {
+  if (isQuotaRefusal(refusal))
+    return `Raise the quota that the message names: ${kubectl(o, 'describe resourcequotas')}. The canary for a new certificate needs one more Secret.`;
+  return o.members.length === 0
+    ? 'Allow what the message names, with Helm by rbac.secrets=true. Or open the data to all Pods: add `tls: {client: {mode: Disabled}, peer: {mode: Disabled}}` to the spec.'
+    : 'Allow what the message names. The roles for that are in the Helm chart and in `manifests/rbac`.';
 }
 
 // Members that end connections of the operator because of TLS. Then the network works, and clients probably have the

@@ -28,8 +28,8 @@ import { summarizeVerdict } from '../../../../support/rule-table.ts';
 import { exampleSpec, settings } from '../desired/example.ts';
 
 const wrong = withSpec({ resources: { requests: { cpu: '1000' } } });
-const { version = '', image, resources, etcd, integrity } = exampleSpec();
-const ran = JSON.stringify({ version, image, resources, etcd, integrity });
+const { version = '', image, resources, etcd, integrity, tls } = exampleSpec();
+const ran = JSON.stringify({ version, image, resources, etcd, integrity, tls });
 
 /** This member got the current spec first. */
 const triedBy =

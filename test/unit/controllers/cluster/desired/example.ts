@@ -54,6 +54,13 @@ const example: EtcdClusterSpec = {
   rollout: { paused: false, onlyMember: 'Replace', snapshotBefore: 'IfDestination' },
   disruptionBudget: 'Managed',
   service: { type: 'ClusterIP' },
+  // Most tests run without the controller of certificates.
+  tls: {
+    client: { mode: 'Disabled', requireCertificate: true, issuer: { type: 'Operator' } },
+    peer: { mode: 'Disabled' },
+    duration: '2160h',
+    renewBefore: '720h',
+  },
   deletionProtection: false,
   paused: false,
 };

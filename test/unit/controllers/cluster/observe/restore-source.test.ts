@@ -168,6 +168,7 @@ describe('the operator reads snapshots after a loss of quorum', () => {
 });
 
 const input: RestorePodInput = {
+  hasClientTLS: false,
   cluster,
   spec: exampleSpec(),
   settings,
@@ -189,12 +190,14 @@ test('a snapshot with authentication is accepted with client certificates or pas
   expect(tasks({})).toMatchObject([{ acceptsAuth: false }, { auth: 'Keep' }]);
   const restore = { ...fromSnapshot, auth: 'TurnOff' } as const;
   expect(tasks({ restore })).toMatchObject([{ acceptsAuth: true }, { auth: 'TurnOff' }]);
-  const secured = (requireCertificate: boolean) =>
-    exampleSpec({ tls: tlsSpec('Allow', 'Disabled', { requireCertificate }) });
-  expect(tasks({ spec: secured(true) })).toMatchObject([{ acceptsAuth: true }, { auth: 'Keep' }]);
-  expect(tasks({ spec: secured(false) })).toMatchObject([{ acceptsAuth: false }, { auth: 'Keep' }]);
-  const withPasswords = { ...secured(false), auth: { enabled: true } };
-  expect(tasks({ spec: withPasswords })).toMatchObject([{ acceptsAuth: true }, { auth: 'Keep' }]);
+  const secured = (requireCertificate: boolean, more = {}) => ({
+    spec: exampleSpec({ tls: tlsSpec('Allow', 'Disabled', { requireCertificate }), ...more }),
+    hasClientTLS: true,
+  });
+  expect(tasks(secured(true))).toMatchObject([{ acceptsAuth: true }, { auth: 'Keep' }]);
+  expect(tasks(secured(false))).toMatchObject([{ acceptsAuth: false }, { auth: 'Keep' }]);
+  const withPasswords = secured(false, { auth: { enabled: true } });
+  expect(tasks(withPasswords)).toMatchObject([{ acceptsAuth: true }, { auth: 'Keep' }]);
 });
 
 test('the agent finds the newest snapshot of a cluster that no longer exists', () => {

@@ -130,7 +130,15 @@ describe('authentication without TLS between members', () => {
 
   test('has a warning that leads to the field, also before the members have followed the spec', () => {
     const o = observed(all('3.6.18'), withUsers, withSpec({ tls: tlsSpec('Require', 'Disabled') }));
-    expect(warningsIn(o)).toMatchObject([{ reason: 'PeerPortOpen', action: 'Set spec.tls.peer.mode to Require.' }]);
+    expect(warningsIn(o)).toMatchObject([
+      { reason: 'PeerPortOpen', action: expect.stringContaining('peer: {mode: Require}') },
+    ]);
+  });
+
+  test('client TLS without authentication has it too', () => {
+    expect(reasonsIn(observed(all('3.6.18'), withSpec({ tls: tlsSpec('Require', 'Disabled') })))).toEqual([
+      'PeerPortOpen',
+    ]);
   });
 
   test.each(['Off', 'Ready'] as const)('has it with Require while one member still has the step %s', (step) => {

@@ -131,9 +131,13 @@ testRuleTable(authenticationRule, {
     commands: ['kubectl -n prod patch secret login -p \'{"stringData":{"password":"PASSWORD"}}\''],
   },
   'some members have no TLS yet': {
-    given: observed(wanted, inEtcd(all), noted(all)),
+    given: observed(wanted, withSpec({ tls: tlsSpec('Allow', 'Disabled') }), inEtcd(all), noted(all)),
     expected: later,
     printed: true,
+  },
+  'all users exist, and the cluster keeps http': {
+    given: observed(wanted, inEtcd(all), noted(all)),
+    expected: { kind: 'stalled', reason: 'PasswordsNeedTLS', holds: [] },
   },
   'authentication is to be off': {
     given: observed(

@@ -1,0 +1,43 @@
+// Warnings for ports that give all data to callers without credentials. Pure.
+// A manifest that says Disabled for both sides, and has no authentication, gets none: that is a choice.
+import { clientPort, peerPort } from '../../../../etcd/arguments.ts';
+import { isAuthOn, wantsAuth } from '../../assess/auth/auth.ts';
+import { currentTLS, wantedTLS } from '../../assess/tls/tls.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { Warning } from '../shared/warning.ts';
+
+/** Warns of a client port with http, unless the spec asks for that. */
+export function openClientPortWarning(o: Observed): Warning | undefined {
+  const { client } = wantedTLS(o);
+  if (client === 'Require' || o.cluster.spec.tls?.client.mode !== undefined) return undefined;
+  const exposure = isAuthOn(o) ? 'can guess passwords, and read those of others' : 'can read and write all keys';
+  return {
+    reason: 'ClientPortOpen',
+    message: `Everybody who can reach port ${String(clientPort)} of a member ${exposure}: the cluster keeps http, because spec.tls.client.mode is omitted.`,
+    action:
+      client === 'Off'
+        ? 'Add to the spec in Git `tls: {client: {mode: Allow}}`, and change it to Require when all clients use https. To keep http, add `tls: {client: {mode: Disabled}}`.'
+        : 'When all clients use https, add to the spec in Git `tls: {client: {mode: Require}}`. To keep http too, add `tls: {client: {mode: Allow}}`.',
+  };
+}
+
+/**
+ * Warns while members accept peers without TLS: etcd checks neither a user nor a client certificate for raft messages.
+ * On the way to https, a member listens with http until its second restart.
+ */
+export function openPeerPortWarning(o: Observed): Warning | undefined {
+  const { peer, client } = wantedTLS(o);
+  const isOpen = peer === 'Off' || o.members.some((m) => m.pod !== undefined && currentTLS(m).peer !== 'On');
+  const protectsClients = client !== 'Off' || wantsAuth(o) || isAuthOn(o);
+  const isOmitted = o.cluster.spec.tls?.peer.mode === undefined;
+  if (!isOpen || !(protectsClients || isOmitted)) return undefined;
+  const keepHTTP = protectsClients ? '' : ' To keep http, add `tls: {peer: {mode: Disabled}}`.';
+  return {
+    reason: 'PeerPortOpen',
+    message: `Everybody who can reach port ${String(peerPort)} of a member can read and write all keys without credentials: members accept peers without TLS.`,
+    action:
+      peer === 'On'
+        ? 'Wait until all members have restarted for spec.tls.peer.mode. If they do not, status.plan says why.'
+        : `Add to the spec in Git \`tls: {peer: {mode: Require}}\`. Clients need no change.${keepHTTP}`,
+  };
+}

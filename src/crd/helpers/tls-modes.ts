@@ -1,0 +1,41 @@
+// The TLS modes of a cluster by its spec and its status. An omitted mode keeps what the cluster has. Pure.
+// The cluster controller records that in `status.tls`, and all others read it here.
+import type { EtcdCluster, EtcdClusterSpec, EtcdClusterStatus } from '../schema/etcdcluster.ts';
+
+export type PeerTLSMode = NonNullable<NonNullable<EtcdClusterSpec['tls']>['peer']['mode']>;
+export type ClientTLSMode = NonNullable<NonNullable<EtcdClusterSpec['tls']>['client']['mode']>;
+
+export interface TLSModes {
+  readonly peer: PeerTLSMode;
+  readonly client: ClientTLSMode;
+}
+
+export const defaultTLSModes: TLSModes = { peer: 'Require', client: 'Require' };
+
+/** The modes in which no connection is refused that works during a change, and in which TLS stays on. */
+export const transitionalTLSModes: TLSModes = { peer: 'Require', client: 'Allow' };
+
+/** The last modes that all members had, according to the status. Undefined for a status that knows of no member. */
+export function recordedTLSModes(status: EtcdClusterStatus | undefined): TLSModes | undefined {
+  if (status === undefined || !hasHadMembers(status)) return undefined;
+  if (status.tls === undefined) return { peer: 'Disabled', client: 'Disabled' };
+  const { peerMode, previousPeerMode = peerMode, clientMode, previousClientMode = clientMode } = status.tls;
+  return {
+    peer: (['Disabled', 'Require'] as const).find((mode) => mode === previousPeerMode) ?? transitionalTLSModes.peer,
+    client:
+      (['Disabled', 'Allow', 'Require'] as const).find((mode) => mode === previousClientMode) ??
+      transitionalTLSModes.client,
+  };
+}
+
+/** A recovery has no cluster ID for a while, and a standby loses all members when it is rebuilt. */
+const hasHadMembers = ({ clusterID, bootstrap, recoveries, standby }: EtcdClusterStatus): boolean =>
+  (clusterID ?? bootstrap?.startTime ?? recoveries?.[0] ?? standby) !== undefined;
+
+/** The client mode that a cluster has, or is changing to. */
+export const clientTLSModeOf = ({ spec, status }: Pick<EtcdCluster, 'spec' | 'status'>): ClientTLSMode =>
+  spec.tls?.client.mode ?? (recordedTLSModes(status) ?? defaultTLSModes).client;
+
+/** Whether clients need a certificate over https. */
+export const requiresClientCertificate = ({ tls }: Pick<EtcdClusterSpec, 'tls'>): boolean =>
+  tls?.client.requireCertificate !== false;
