@@ -1,5 +1,6 @@
 // Which certificates a cluster needs, and for which names. Pure.
 import { advertisedHosts } from '../../crd/helpers/advertised.ts';
+import { isTLSReported } from '../../crd/helpers/tls-modes.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { exclusivePeerName, tlsNames } from '../../crd/tls-names.ts';
 import type { Pod } from '../../kube/objects.ts';
@@ -145,10 +146,10 @@ function serverNames(name: string, namespace: string, domain: string): readonly 
 
 /**
  * The sides (peer, client) that need TLS certificates: as long as the spec asks for them, or a member still has them.
- * Only the status says what an omitted mode means, so until there is one, nothing is issued or withdrawn.
+ * Only the status says what an omitted mode means, so until it does, nothing is issued or withdrawn.
  */
 export function sidesInUse({ spec: { tls }, status }: Pick<EtcdCluster, 'spec' | 'status'>): readonly TlsSide[] {
-  if (status === undefined && tlsSides.some((side) => tls?.[side].mode === undefined)) return [];
+  if (!isTLSReported(status) && tlsSides.some((side) => tls?.[side].mode === undefined)) return [];
   const modes = { peer: [tls?.peer.mode, status?.tls?.peerMode], client: [tls?.client.mode, status?.tls?.clientMode] };
   return tlsSides.filter((side) => modes[side].some((mode) => mode !== undefined && mode !== 'Disabled'));
 }

@@ -2,6 +2,7 @@
 // no CA that is older than the operation: a certificate that somebody has copied then no longer works. Pure.
 import { operationIdentityOf, requestTimeOf } from '../../crd/helpers/operation-note.ts';
 import { isRotationReason } from '../../crd/helpers/rotation-notice.ts';
+import { isTLSReported } from '../../crd/helpers/tls-modes.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { isInFuture } from '../../values/time.ts';
@@ -10,7 +11,7 @@ import { inProgress, progressWithClusterPlan, type OperationProgress } from './p
 
 /** Computes the progress of an EtcdOperation of type RotateCertificates. */
 export function rotateCertificatesProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  if (cluster.status !== undefined && cluster.status.tls === undefined) {
+  if (isTLSReported(cluster.status) && cluster.status?.tls === undefined) {
     const name = cluster.metadata?.name ?? '';
     const message = `EtcdCluster ${name} has no certificates. Set the modes in spec.tls, or delete this operation.`;
     return { kind: 'stalled', reason: 'WaitingForTLS', message };

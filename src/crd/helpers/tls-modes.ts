@@ -15,6 +15,9 @@ export const defaultTLSModes: TLSModes = { peer: 'Require', client: 'Require' };
 /** The modes in which no connection is refused that works during a change, and in which TLS stays on. */
 export const transitionalTLSModes: TLSModes = { peer: 'Require', client: 'Allow' };
 
+/** Whether the operator has reported the cluster's address, with which an absent `status.tls` means no TLS. */
+export const isTLSReported = (status: EtcdClusterStatus | undefined): boolean => status?.endpoint !== undefined;
+
 /** The last modes that all members had, according to the status. Undefined for a status that knows of no member. */
 export function recordedTLSModes(status: EtcdClusterStatus | undefined): TLSModes | undefined {
   if (status === undefined || !hasHadMembers(status)) return undefined;

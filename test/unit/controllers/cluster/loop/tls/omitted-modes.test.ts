@@ -49,6 +49,18 @@ describe('a new cluster', () => {
     },
   );
 
+  test('gets no certificate for one side before the status says what the other has', async () => {
+    const env = new TestEnv();
+    const spec = withDefaults({ tls: { client: { mode: 'Require' } } });
+    await env.others.create(etcdClusters, { metadata: { ...at }, spec });
+    // The default of the CRD.
+    const patch = { metadata: {}, status: { observedGeneration: -1 } };
+    await env.others.patch(etcdClusters, at, patch, 'status');
+    const certificates = new CertificateControllerHarness(env);
+    await certificates.pass();
+    expect(certificates.writes).toEqual([]);
+  });
+
   test('waits without the permission for Secrets, and starts when the spec says Disabled', async () => {
     const { env, operator } = start();
     for (const verb of ['get', 'create', 'patch', 'delete'] as const) env.kube.forbid(verb, 'Secret');
