@@ -19,7 +19,7 @@ export const warningReasons = {
     'Exempt the object in the message from the policy, or make the spec agree with the policy.',
   ),
   ClientPortOpen: warning(
-    'The spec omits `tls.client.mode`, and the cluster keeps the http that it had. Without authentication, everybody who can reach port 2379 can read and write all keys.',
+    'The cluster keeps http, because its spec omits `tls.client.mode`. Without authentication, port 2379 gives all keys to everybody.',
     'Set `spec.tls.client.mode` to Allow, and to Require when all clients use https. To keep http without this warning, set it to Disabled.',
   ),
   ClockSkew: warning(
@@ -99,7 +99,7 @@ export const warningReasons = {
     'If the source has https too, set `standby.endpoints.urls` to that. Otherwise change the password after the takeover.',
   ),
   PeerPortOpen: warning(
-    'Members accept peers without TLS. Despite authentication or client TLS, everybody who can reach port 2380 can read and write all keys.',
+    'Members accept peers without TLS. Despite authentication or client TLS, everybody who reaches port 2380 can use all keys.',
     'Set `spec.tls.peer.mode` to Require. The warning ends when all members have restarted with https. A cluster without authentication and client TLS has it only while the spec omits the mode.',
   ),
   PermissionsBypassed: warning(

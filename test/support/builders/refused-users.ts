@@ -22,6 +22,11 @@ const validUserNames = [
 
 /** Test cases: EtcdCluster specs with users and roles that validation must accept. */
 export const acceptedUsers: readonly { readonly title: string; readonly spec: RawSpec }[] = [
+  { title: 'authentication with the default of TLS', spec: specWithAuth({ enabled: true }) },
+  {
+    title: 'authentication with a mode only for peers',
+    spec: { tls: { peer: { mode: 'Require' } }, ...specWithAuth({ enabled: true }) },
+  },
   {
     title: 'users without authentication',
     spec: specWithAuth({ enabled: false, users: [{ name: 'app.1-a', certificate: false }] }),
@@ -62,10 +67,14 @@ export const acceptedUsers: readonly { readonly title: string; readonly spec: Ra
 
 /** Test cases: EtcdCluster specs with invalid authentication, users or roles, which validation must reject. */
 export const refusedUsers: readonly RefusedSpec[] = [
-  { title: 'authentication without TLS', spec: specWithAuth({ enabled: true }), messages: [messages.authTLS] },
+  {
+    title: 'authentication without TLS',
+    spec: { tls: { client: { mode: 'Disabled' } }, ...specWithAuth({ enabled: true }) },
+    messages: [messages.authTLS],
+  },
   {
     title: 'authentication with TLS only for peers',
-    spec: { tls: { peer: { mode: 'Require' } }, ...specWithAuth({ enabled: true }) },
+    spec: { tls: { client: { mode: 'Disabled' }, peer: { mode: 'Require' } }, ...specWithAuth({ enabled: true }) },
     messages: [messages.authTLS],
   },
   ...['App', 'a b', '-a', 'a:b', 'shop_rw', 'a..b', 'a.-b', 'a'.repeat(65)].map((name) => ({
