@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import { conditionOf, deleteCluster, getCluster, isSettled } from '../support/e2e/etcdcluster.ts';
 import { etcdClusters, etcdOperations } from '../support/e2e/kinds.ts';
+import { plainHTTP } from '../support/e2e/tls-modes.ts';
 import { until } from '../support/e2e/wait.ts';
 import { phaseOf, standbyName } from '../support/move-in/steps.ts';
 import type { Step } from './schedule.ts';
@@ -61,7 +62,7 @@ function standbySpec({ spec: { version, storage, tls, auth, backup }, status }: 
     bootstrap: { retainedClaims: 'Ignore' },
     // Without a clock skew that the source may have just now.
     backup: { ...backup, agent: undefined },
-    ...(hasTLS && { tls: { client, peer: tls.peer } }),
+    tls: hasTLS ? { client, peer: tls.peer } : plainHTTP,
     standby: { endpoints, services: [`${firstName}-client`] },
   };
 }

@@ -13,6 +13,7 @@ import { assertInvariant, DeadlineMissed, InvariantViolation } from '../support/
 import { localClusterOf } from '../support/e2e/nodes.ts';
 import { installEarlierRelease } from '../support/e2e/operator-upgrades.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
+import { plainHTTP } from '../support/e2e/tls-modes.ts';
 import { seededRandom } from '../support/sampling.ts';
 import { actions } from './actions.ts';
 import { followAdvice } from './administrator.ts';
@@ -35,6 +36,7 @@ export function robustnessScenario(schedule: Schedule): Scenario {
   return {
     name,
     level: 'full',
+    defaultTLS: plainHTTP,
     group: 'nodes',
     builds: [...etcdBuilds, 'versitygw'],
     timeoutSeconds: Math.max(0, ...schedule.steps.map(({ at, seconds }) => at + seconds)) + extraSeconds,

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openApi, type Api } from '../../test/support/e2e/api.ts';
 import { etcdClusters, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
 import { isReady, clusterSelector, namesOf, uidsOf, type MemberPod } from '../../test/support/e2e/members.ts';
+import { plainHTTP } from '../../test/support/e2e/tls-modes.ts';
 import { runByHand } from './by-hand.ts';
 import { listMembers, retryUntilSuccess, readKey, isLeader, callGateway } from './gateway.ts';
 import { loseVolume } from './lose-volume.ts';
@@ -98,7 +99,10 @@ async function chooseMember(found: readonly MemberPod[], who: MemberRole): Promi
 /** Starts a benchmark action for the operator to handle: applies the EtcdCluster, or deletes a Pod or a volume. */
 async function runByOperator(api: Api, act: ProbeAction, chosen: readonly string[]): Promise<void> {
   const apply = async (spec: object): Promise<void> => {
-    const cluster: object = { metadata: { name: clusterName, namespace }, spec: { storage: { size: '1Gi' }, ...spec } };
+    const cluster: object = {
+      metadata: { name: clusterName, namespace },
+      spec: { storage: { size: '1Gi' }, tls: plainHTTP, ...spec },
+    };
     await api.apply(etcdClusters, cluster);
   };
   switch (act.kind) {

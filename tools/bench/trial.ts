@@ -7,6 +7,7 @@ import { waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { isReady, memberPods, namesOf } from '../../test/support/e2e/members.ts';
 import { createNamespace, removeNamespace } from '../../test/support/e2e/namespace.ts';
 import type { TestEnv, ScenarioRun } from '../../test/support/e2e/scenario.ts';
+import { plainHTTP } from '../../test/support/e2e/tls-modes.ts';
 import { until } from '../../test/support/e2e/wait.ts';
 import { startWriter, type Writer } from '../../test/support/e2e/writer.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -39,7 +40,10 @@ export interface ComparedTrial extends LocalTrial {
   readonly writer?: Writer;
 }
 
-/** Runs a benchmark trial in a new namespace that is deleted afterwards. After a failure, diagnostics are saved. */
+/**
+ * Runs a benchmark trial in a new namespace that is deleted afterwards. After a failure, diagnostics are saved. A
+ * cluster has http unless its spec names a mode, as has the script that it is compared with.
+ */
 export async function inNamespace<T>(
   env: LocalEnv,
   namespace: string,
@@ -50,6 +54,7 @@ export async function inNamespace<T>(
   const scenarioRun = {
     ...env,
     namespace,
+    defaultTLS: plainHTTP,
     logProgress: () => undefined,
     atEnd: (check: () => Promise<void>) => void checks.unshift(check),
   };

@@ -62,7 +62,7 @@ export async function runEtcdc({ screen, namespace, kubeconfig, local }: DemoRun
   screen.detail(output.trimEnd());
 }
 
-/** Runs etcdctl in each member. The JSON gateway, which scenarios ask, is out of reach with mutual TLS. */
+/** Runs etcdctl in each member. */
 export async function askEachMember(run: DemoRun, ...args: readonly string[]): Promise<readonly string[]> {
   const names = namesOf(await memberPods(run, clusterName));
   return Promise.all(names.map((name) => etcdctl(run, name, ...args)));

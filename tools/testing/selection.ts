@@ -70,16 +70,20 @@ export function selectTests(
 /** All scenarios, in the order of their start. With the profile, its own come first, and all have its needs. */
 function scenariosFor({ profile }: TestOptions): readonly Scenario[] {
   if (profile === undefined) return scenarios;
-  return [...new Set([...cloudScenarios, ...scenarios])].map(({ builds = [], needs = [], ...scenario }) => ({
-    ...scenario,
-    builds: [...builds, ...cloudBuilds],
-    needs: [...needs, 'loop'],
-  }));
+  return [...cloudScenarios, ...scenarios.filter((each) => !isOfCloud(each))].map(
+    ({ builds = [], needs = [], ...scenario }) => ({
+      ...scenario,
+      builds: [...builds, ...cloudBuilds],
+      needs: [...needs, 'loop'],
+    }),
+  );
 }
+
+const isOfCloud = ({ name }: Scenario): boolean => cloudScenarios.some((each) => each.name === name);
 
 /** The tests that a run with the profile can take: only scenarios. Without `--only`, it takes the level `core`. */
 const listCloudTests = (): readonly ListedTest[] =>
-  scenarios.map((each) => ({ stage: 'e2e', name: each.name, level: cloudScenarios.includes(each) ? 'core' : 'full' }));
+  scenarios.map((each) => ({ stage: 'e2e', name: each.name, level: isOfCloud(each) ? 'core' : 'full' }));
 
 /** All tests, also those that this machine skips. The longest are neighbors: unit tests, mutants, other versions. */
 function listTests(options: TestOptions, tests: readonly ContractTest[]): readonly ListedTest[] {

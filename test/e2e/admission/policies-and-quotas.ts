@@ -4,6 +4,7 @@ import { nodeKind, podKind, quotaKind } from '../../support/e2e/kinds.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds, type AnyKind } from '../../support/e2e/policies.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { waitForVersion, changeVersion, v36, v37 } from '../../support/e2e/version-changes.ts';
 
@@ -14,6 +15,7 @@ const limitRanges = core('LimitRange', 'limitranges');
 const strict: Scenario = {
   name: 'policies',
   level: 'full',
+  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -45,6 +47,7 @@ const strict: Scenario = {
 const quota: Scenario = {
   name: 'policies-quota',
   level: 'full',
+  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -66,6 +69,7 @@ const quota: Scenario = {
 const halfWay: Scenario = {
   name: 'policies-quota-half-way',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { namespace, api } = run;
@@ -89,6 +93,7 @@ const repository = 'registry.invalid/etcd-development/etcd';
 const mirror: Scenario = {
   name: 'policies-mirror',
   level: 'full',
+  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -113,6 +118,7 @@ const mirror: Scenario = {
 const nodeNames: Scenario = {
   name: 'policies-node-name',
   level: 'full',
+  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'nodes',
   run: async (run) => {
@@ -140,6 +146,7 @@ const nodeNames: Scenario = {
 const apart: Scenario = {
   name: 'policies-anti-affinity',
   level: 'full',
+  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {

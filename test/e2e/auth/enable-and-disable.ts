@@ -11,6 +11,7 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { expectNoSecretLeaks } from '../../support/e2e/secret-leaks.ts';
 import { createSecret } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { v35, v37 } from '../../support/e2e/version-changes.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
@@ -127,6 +128,7 @@ const expectLogin = (run: ScenarioRun, user: string, password: string, expected:
 export const usersByHand: Scenario = {
   name: 'authentication-by-hand',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await Promise.all([byHandWithTLS(run), byHandWithoutTLS(run)]);

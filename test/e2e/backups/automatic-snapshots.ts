@@ -5,6 +5,7 @@ import { etcdSnapshots, etcdSnapshotSchedules } from '../../support/e2e/kinds.ts
 import { namesOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createBackupClaim, volumeDestination } from '../../support/e2e/snapshots.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { waitForVersion, v36, v37 } from '../../support/e2e/version-changes.ts';
@@ -15,6 +16,7 @@ const backup = { destination: volumeDestination };
 export const saved: Scenario = {
   name: 'upgrade-saved',
   level: 'full',
+  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -45,6 +47,7 @@ export const saved: Scenario = {
 export const schedule: Scenario = {
   name: 'snapshot-schedule',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await createBackupClaim(run);

@@ -17,6 +17,7 @@ import {
   createSnapshot,
   volumeDestination,
 } from '../../support/e2e/snapshots.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 
@@ -70,6 +71,7 @@ export const history: Scenario = {
 export const historyOnVolume: Scenario = {
   name: 'history-on-volume',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await createBackupClaim(run);

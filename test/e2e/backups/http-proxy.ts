@@ -15,6 +15,7 @@ import {
 import { createS3Credentials, externalAddress, startExternalS3 } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createSnapshot } from '../../support/e2e/snapshots.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { standbyName } from '../../support/move-in/steps.ts';
 import { move } from '../standby/migration.ts';
@@ -22,6 +23,7 @@ import { move } from '../standby/migration.ts';
 export const proxy: Scenario = {
   name: 'proxy',
   level: 'full',
+  defaultTLS: plainHTTP,
   needs: ['apt'],
   group: 'namespace',
   onlyLocal: true,
@@ -96,6 +98,7 @@ const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace
 export const operatorBehindProxy: Scenario = {
   name: 'proxy-operator',
   level: 'full',
+  defaultTLS: plainHTTP,
   builds: ['versitygw'],
   needs: ['apt'],
   group: 'operator',

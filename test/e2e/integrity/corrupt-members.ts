@@ -15,6 +15,7 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { etcdOperations } from '../../support/e2e/kinds.ts';
 import { deletePods, memberPods, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import type { Writer } from '../../support/e2e/writer.ts';
 
@@ -44,10 +45,11 @@ const whileRunning = (name: string, level: Scenario['level'], who: Who): Scenari
 
 export const corrupt: readonly Scenario[] = [
   whileRunning('corrupt-leader', 'core', leaderOf),
-  whileRunning('corrupt-follower', 'full', followerOf),
+  { ...whileRunning('corrupt-follower', 'full', followerOf), defaultTLS: plainHTTP },
   {
     name: 'corrupt-at-boot',
     level: 'full',
+    defaultTLS: plainHTTP,
     group: 'namespace',
     onlyLocal: true,
     run: async (run) => {
@@ -63,6 +65,7 @@ export const corrupt: readonly Scenario[] = [
   {
     name: 'corrupt-two-of-three',
     level: 'full',
+    defaultTLS: plainHTTP,
     group: 'namespace',
     onlyLocal: true,
     run: async (run) => {

@@ -9,6 +9,7 @@ import { containerSignaller } from '../../support/e2e/histories.ts';
 import { etcdClusters } from '../../support/e2e/kinds.ts';
 import { deletePods, memberPods, namesOf, waitUntilPodsGone, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { v34, v35, v36, v37 } from '../../support/e2e/version-changes.ts';
 
 const local = { group: 'namespace', onlyLocal: true } as const;
@@ -31,6 +32,7 @@ const compactedMeanwhile: Scenario = {
   ...local,
   name: 'boot-check-compacted-meanwhile',
   level: 'full',
+  defaultTLS: plainHTTP,
   run: async (run) => {
     const leader = await createCompacted(run);
     const victim = await followerOf(run, 'etcd');
@@ -53,6 +55,7 @@ const besideDamaged: Scenario = {
   ...local,
   name: 'boot-check-beside-damaged',
   level: 'full',
+  defaultTLS: plainHTTP,
   run: async (run) => {
     await writeKeys(run, await createCompacted(run), 5);
     const victim = await leaderOf(run, 'etcd');
@@ -67,6 +70,7 @@ const large = (minor: Minor, version: string): Scenario => ({
   ...local,
   name: `boot-check-large-${minor.replace('.', '-')}`,
   level: 'full',
+  defaultTLS: plainHTTP,
   builds: [`etcd-${minor}`],
   weight: 2,
   run: async (run) => {

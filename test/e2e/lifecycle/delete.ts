@@ -15,11 +15,13 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { disruptionBudgetKind, claimKind, configMapKind, podKind, serviceKind } from '../../support/e2e/kinds.ts';
 import { clusterSelector, memberClaims, memberPods } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectStays, until } from '../../support/e2e/wait.ts';
 
 export const deleted: Scenario = {
   name: 'delete-and-create-again',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });
@@ -84,6 +86,7 @@ async function removeClaims(run: ScenarioRun, names: readonly string[]): Promise
 export const namespaceDeleted: Scenario = {
   name: 'delete-namespace',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (outer) => {
     const run = { ...outer, namespace: `${outer.namespace}-going` };

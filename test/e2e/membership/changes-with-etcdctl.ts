@@ -7,6 +7,7 @@ import { applyCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
@@ -17,6 +18,7 @@ const strayURL = 'http://192.0.2.1:2380';
 export const byHand: Scenario = {
   name: 'by-hand',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await Promise.all(['removed', 'added'].map((name) => applyCluster(run, name, { size: 3 })));

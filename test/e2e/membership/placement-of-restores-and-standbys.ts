@@ -19,11 +19,13 @@ import {
 } from '../../support/e2e/placement.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createBackupClaim, restoreFirstSnapshot, snapshotUnderLoad } from '../../support/e2e/snapshots.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 
 export const placementStandby: Scenario = {
   name: 'placement-standby',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await Promise.all(['node1', 'node2'].map((node) => fillNode(run, node, 0.4)));
@@ -38,6 +40,7 @@ export const placementStandby: Scenario = {
 export const placementRestore: Scenario = {
   name: 'placement-restore',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await useUnevenNodesWithoutZones(run);

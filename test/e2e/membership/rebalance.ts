@@ -25,6 +25,7 @@ import {
   zonalVolumes,
 } from '../../support/e2e/placement.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { expectStays, until } from '../../support/e2e/wait.ts';
 import { fromSources } from '../plugin/status-and-report.ts';
@@ -34,6 +35,7 @@ const automatic = { size: 3, placement: { rebalance: 'Automatic' } } as const;
 export const rebalanceAfterDrain: Scenario = {
   name: 'rebalance-after-drain',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await shortenRebalanceDelay(run);
@@ -60,6 +62,7 @@ export const rebalanceAfterDrain: Scenario = {
 export const rebalanceAfterZoneOutage: Scenario = {
   name: 'rebalance-after-zone-outage',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await shortenRebalanceDelay(run);
@@ -80,6 +83,7 @@ export const rebalanceAfterZoneOutage: Scenario = {
 export const zoneWarning: Scenario = {
   name: 'placement-zone-warning',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await setZones(run, twoZones);

@@ -17,6 +17,7 @@ import {
 import { createS3Credentials, createSecret, startS3 } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createSnapshot, waitForSnapshot } from '../../support/e2e/snapshots.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { v36, v37 } from '../../support/e2e/version-changes.ts';
 import { startWriter, type Writer } from '../../support/e2e/writer.ts';
 import { requestSwitch, standbyName, waitForSwitch, waitUntilReadyToSwitch } from '../../support/move-in/steps.ts';
@@ -24,6 +25,7 @@ import { requestSwitch, standbyName, waitForSwitch, waitUntilReadyToSwitch } fro
 export const ipv6: Scenario = {
   name: 'ipv6',
   level: 'full',
+  defaultTLS: plainHTTP,
   builds: ['etcd-3.7', 'versitygw'],
   needs: ['ipv6'],
   group: 'namespace',

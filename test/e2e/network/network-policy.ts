@@ -9,6 +9,7 @@ import { networkPolicyKind, podKind } from '../../support/e2e/kinds.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { waitForSnapshot, createBackupClaim, createSnapshot, volumeDestination } from '../../support/e2e/snapshots.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { requestSwitch, standbyName, waitUntilReadyToSwitch, waitForSwitch } from '../../support/move-in/steps.ts';
 import { admits, isolatingPolicies } from '../../support/network-policies.ts';
@@ -26,6 +27,7 @@ const app = (name: string) => ({ podSelector: { matchLabels: { [labels.name]: na
 export const networkPolicy: Scenario = {
   name: 'network-policy',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   async run(run) {

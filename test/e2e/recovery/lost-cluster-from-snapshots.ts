@@ -9,6 +9,7 @@ import { etcdctl } from '../../support/e2e/etcdctl.ts';
 import { memberClaims } from '../../support/e2e/members.ts';
 import { createS3Credentials, startS3 } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { fromSources, pluginIn, says } from '../plugin/status-and-report.ts';
 
@@ -24,6 +25,7 @@ export const lostCluster: Scenario = {
     const etcdc = pluginIn(run, folder);
     const spec = {
       size: 1,
+      tls: plainHTTP,
       backup: { destination: await startS3(run) },
       storage: { retention: { whenDeleted: 'Delete' } },
     } as const;

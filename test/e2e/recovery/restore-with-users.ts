@@ -20,6 +20,7 @@ import {
   snapshotUnderLoad,
   createSnapshot,
 } from '../../support/e2e/snapshots.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { startWriter, type Write } from '../../support/e2e/writer.ts';
 
 /** The writer is the user `client`. A person logs in as `shop`. */
@@ -40,6 +41,7 @@ const restore = { source: 'Snapshot', snapshotName: 'first' } as const;
 export const restoreWithUsers: Scenario = {
   name: 'restore-with-users',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await createSecret(run, 'login', { password: 'first-password' });

@@ -7,6 +7,7 @@ import { putAsAdmin, secureSpec } from '../../support/e2e/histories.ts';
 import { memberPods, remainingPods } from '../../support/e2e/members.ts';
 import { createSecret } from '../../support/e2e/s3.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 
@@ -25,6 +26,7 @@ const withKeyIn = (secretName: string) =>
 export const podAdditions: Scenario = {
   name: 'pod-additions',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   async run(run) {
     const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });

@@ -8,6 +8,7 @@ import { memberClaims, memberPods, uidsOf } from '../../support/e2e/members.ts';
 import { celContainer, jsonPatchAdd, sleepUntilSigtermScript } from '../../support/e2e/mesh.ts';
 import { applyPolicy, mutatingPolicyKinds } from '../../support/e2e/policies.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -21,6 +22,7 @@ const maintenance = { windows: [{ schedule: '0 0 29 2 *', duration: '1m' }] };
 export const failedChange: Scenario = {
   name: 'failed-change',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   causes: { stalls: ['RolloutStalled'] },
@@ -45,6 +47,7 @@ export const failedChange: Scenario = {
 export const correction: Scenario = {
   name: 'correction',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   causes: { stalls: ['RolloutStalled', 'Unreachable', 'SidecarFailing'] },

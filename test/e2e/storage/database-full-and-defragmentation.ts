@@ -9,6 +9,7 @@ import { fillUntilNoSpace } from '../../support/e2e/etcd.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { remainingPods, memberClaims, memberPods } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { capacity, playDriver, requested } from './volumes-grow.ts';
@@ -16,6 +17,7 @@ import { capacity, playDriver, requested } from './volumes-grow.ts';
 export const databaseFull: Scenario = {
   name: 'database-full',
   level: 'extended',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3, etcd: { backendQuota: '32Mi' } });
@@ -50,6 +52,7 @@ async function overfilled(run: ScenarioRun, member: string): Promise<Stored<Etcd
 export const databaseTooSmall: Scenario = {
   name: 'database-too-small',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   // A driver of somebody else would do it itself.
   onlyLocal: true,

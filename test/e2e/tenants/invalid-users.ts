@@ -4,6 +4,7 @@ import { applyCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { namespaces, secretKind } from '../../support/e2e/kinds.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import {
   applyUser,
   asRoot,
@@ -79,6 +80,7 @@ function withBilling(...tenants: readonly string[]) {
 export const tenantsMistakes: Scenario = {
   name: 'tenants-mistakes',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {

@@ -15,6 +15,7 @@ import { deletePods, memberPods } from '../../support/e2e/members.ts';
 import { createSecret } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { waitForSnapshot, createBackupClaim, createSnapshot } from '../../support/e2e/snapshots.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { loseClaim } from '../../support/e2e/volumes.ts';
 import { until, untilWatched } from '../../support/e2e/wait.ts';
@@ -23,12 +24,13 @@ import { startWriter, type Writer } from '../../support/e2e/writer.ts';
 
 const secure = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
 
+/** A manifest without `tls` gives mutual TLS. */
 export const tlsFromTheStart: Scenario = {
   name: 'tls-new',
   level: 'core',
   group: 'namespace',
   run: async (run) => {
-    await applyCluster(run, 'etcd', { size: 3, tls: secure });
+    await applyCluster(run, 'etcd', { size: 3 });
     await expectModes(run, 'Require Require');
     const writer = await startWriter(run, 'etcd');
     const answer = await etcdctl(run, 'svc/etcd-client', 'put', 'greeting', 'hello');
@@ -41,6 +43,7 @@ export const tlsFromTheStart: Scenario = {
 export const tlsLater: Scenario = {
   name: 'tls-later',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   run: (run) =>
     forEachSize(async (name, size) => {

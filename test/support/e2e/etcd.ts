@@ -1,11 +1,10 @@
-// One member of etcd, asked through its own JSON gateway and the API server's proxy to its Pod: without the operator
-// and its client. What a person would do with etcdctl is done here as well.
+// One member of etcd, asked through its own JSON gateway: without the operator and its client. What a person would do
+// with etcdctl is done here as well.
 import { assertInvariant } from './failures.ts';
+import { callGateway } from './gateway.ts';
 import { memberPods, type MemberPod } from './members.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
-
-const requestTimeoutMs = 10_000;
 
 /** An entry of etcd's member list, as a scenario reads it from the JSON gateway. */
 export interface EtcdMember {
@@ -154,14 +153,6 @@ export async function addLearnerByHand(run: ScenarioRun, at: string, peerURL: st
     await callGateway(run, at, 'cluster/member/add', { peerURLs: [peerURL], isLearner: true }),
   );
   return answer.member.ID;
-}
-
-/**
- * Posts a request to a member's etcd JSON gateway, through the API server's Pod proxy. Resolves to the response body.
- */
-function callGateway({ api, namespace }: ScenarioRun, member: string, call: string, body: object): Promise<string> {
-  const path = `/api/v1/namespaces/${namespace}/pods/${member}:2379/proxy/v3/${call}`;
-  return api.raw('POST', path, { body, deadlineMs: requestTimeoutMs });
 }
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -4,6 +4,7 @@ import type { Cluster } from '../../../tools/cluster/cluster.ts';
 import type { Profile } from '../../../tools/cluster/profiles.ts';
 import type { Requirement } from '../../../tools/testing/requirements.ts';
 import type { Api } from './api.ts';
+import type { plainHTTP } from './tls-modes.ts';
 
 /**
  * What an end-to-end scenario disrupts, which decides whether it can run beside others.
@@ -36,6 +37,11 @@ export interface Scenario {
   readonly timeoutSeconds?: number;
   /** As how many ordinary scenarios its CPU load counts, so that fewer run beside it. Default: 1. */
   readonly weight?: number;
+  /**
+   * The modes that `applyCluster` writes where a spec has none, for `peer` and for `client`. Absent: it writes none, so
+   * a new cluster has mutual TLS.
+   */
+  readonly defaultTLS?: typeof plainHTTP;
   readonly group: IsolationGroup;
   /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;
@@ -68,6 +74,7 @@ export interface TestEnv {
 /** One run of one scenario: a namespace of its own, gone with everything in it when the run ends. */
 export interface ScenarioRun extends TestEnv {
   readonly namespace: string;
+  readonly defaultTLS?: Scenario['defaultTLS'] | undefined;
   /** Prints a progress line. */
   logProgress(line: string): void;
   /**

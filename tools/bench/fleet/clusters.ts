@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import type { Api } from '../../../test/support/e2e/api.ts';
 import { etcdClusters } from '../../../test/support/e2e/kinds.ts';
+import { plainHTTP } from '../../../test/support/e2e/tls-modes.ts';
 import { waitTimeoutSeconds } from '../../../test/support/e2e/wait.ts';
 import { watchForever, namespacedNameOf, type NamespacedName } from './api.ts';
 import { clusterName, schedulerName, clusterSize, storageClassName } from './layout.ts';
@@ -32,7 +33,12 @@ export class FleetClusters {
   }
 
   async create(namespace: string): Promise<void> {
-    const spec: object = { size: clusterSize, storage: { size: '1Gi', storageClassName }, pod: { schedulerName } };
+    const spec: object = {
+      size: clusterSize,
+      storage: { size: '1Gi', storageClassName },
+      pod: { schedulerName },
+      tls: plainHTTP,
+    };
     const cluster: object = { metadata: { name: clusterName, namespace }, spec };
     await this.#api.apply(etcdClusters, cluster);
   }

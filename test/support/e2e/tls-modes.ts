@@ -1,0 +1,4 @@
+// The TLS modes that scenarios and benchmarks write into a spec.
+
+/** The `spec.tls` of a test that needs http, on both ports. */
+export const plainHTTP = { client: { mode: 'Disabled' }, peer: { mode: 'Disabled' } } as const;
