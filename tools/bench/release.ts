@@ -1,7 +1,8 @@
 // The benchmark `release`: this checkout beside the previous release and a script. Each turn has one cluster for all
-// its rows.
+// its rows, except `create-tls`.
 import { measureCosts } from './idle.ts';
 import { chosenRows, releaseRows, sides, type BenchOptions, type ReleaseRow, type Side } from './options.ts';
+import { measureCreationWithTLS } from './release/create-tls.ts';
 import { measureRollouts } from './release/rollouts.ts';
 import { measureChanges, measureNewCluster } from './release/steps.ts';
 import type { ReleaseTrial } from './release/table.ts';
@@ -12,9 +13,9 @@ import { takeTurns } from './turns.ts';
 const settleMs = 30_000;
 
 export function measureRelease(env: LocalEnv, options: BenchOptions, report: (line: string) => void): Promise<void> {
-  return takeTurns(env, { name: 'release', turns: planTurns(options), report }, ({ side, run, rows }, note) =>
-    inNamespace(env, `bench-release-${run}-${side}`, report, (trial) =>
-      measureTurn({ ...trial, by: side === 'hand' ? 'hand' : 'operator', note }, rows, options),
+  return takeTurns(env, { name: 'release', turns: planTurns(options), report }, (turn, note) =>
+    inNamespace(env, `bench-release-${turn.run}-${turn.side}`, report, (trial) =>
+      measureTurn({ ...trial, by: turn.side === 'hand' ? 'hand' : 'operator', note }, turn, options),
     ),
   );
 }
@@ -40,9 +41,11 @@ export function planTurns(options: BenchOptions): readonly Turn[] {
 
 async function measureTurn(
   run: ReleaseTrial,
-  rows: readonly ReleaseRow[],
+  { side, rows }: Turn,
   { rollouts = 10, idle = 1 }: BenchOptions,
 ): Promise<void> {
+  if (rows.includes('create-tls')) await measureCreationWithTLS(run, side);
+  if (rows.every((row) => row === 'create-tls')) return;
   const creation = await measureNewCluster(run);
   if (rows.includes('idle')) {
     for (const { cpuPercent } of await measureCosts(run, settleMs, idle))
