@@ -45,7 +45,8 @@ rbac:
   # With watchNamespaces, the operator also reads Nodes and other objects without a namespace. This needs a ClusterRole.
   # Without it, members on a dead node are replaced only after you delete the Node. Default: the value of crds.enabled.
   # clusterRead: true
-  # The operator issues the certificates of clusters with TLS. Without access to Secrets it cannot.
+  # The operator keeps the certificates of clusters in Secrets. With false, a new cluster waits, because it has TLS by default.
+  # It starts once you set this to true, or set its tls.peer.mode and tls.client.mode to Disabled.
   secrets: true
   # The operator creates the NetworkPolicies of clusters with spec.networkPolicy. Other clusters do not need this right.
   networkPolicies: true

@@ -67,6 +67,7 @@ const releaseOf = async (path: string): Promise<unknown> => {
 test('is installed, upgraded and uninstalled. Clusters, their protection and the roles of users stay', async () => {
   const notes = await helm('install', 'etcd-operator', chart, '--create-namespace', ...imageFlags);
   expect(notes).toContain('kubectl apply -f -');
+  expect(notes).toContain('etcd-client-tls');
   expect((await retryUntilStatus(() => api.get(clustersPath), 200)).status).toBe(200);
   const sample = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'etcd' }, spec: {} };
   expect((await api.create(clustersPath, sample)).status).toBe(201);
@@ -83,7 +84,8 @@ test('is installed, upgraded and uninstalled. Clusters, their protection and the
 test('is installed again under another name and namespace, twice, and says how to take over what is shared', async () => {
   const notes = await helmIn('elsewhere', 'install', 'second', chart, '--create-namespace', ...imageFlags);
   expect(notes).toContain('Another installation has created the CRDs');
-  await helmIn('third', 'install', 'second', chart, '--create-namespace', ...imageFlags);
+  const withoutSecrets = ['--create-namespace', '--set=rbac.secrets=false', ...imageFlags];
+  expect(await helmIn('third', 'install', 'second', chart, ...withoutSecrets)).toContain('client: { mode: Disabled }');
   expect(await releaseOf(clusterCrdPath)).toBe('etcd-operator');
 
   // The commands of the notes, as a user copies them.
