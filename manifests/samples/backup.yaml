@@ -15,11 +15,6 @@ metadata:
   name: etcd
 spec:
   size: 3
-  tls:
-    peer: { mode: Require }
-    client: { mode: Require }
-  service: { advertise: Service }
-  storage: { size: 1Gi }
   backup:
     # The store. For production, choose object storage that is not lost with the members.
     destination:

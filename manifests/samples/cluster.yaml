@@ -1,18 +1,8 @@
-# Three members. Each has a small volume of the default StorageClass.
+# Three members with mutual TLS. Each has a volume of 8Gi from the default StorageClass.
+# Clients need the certificate in the Secret etcd-client-tls: application.yaml shows how to connect.
 apiVersion: etcdoperator.dev/v1alpha1
 kind: EtcdCluster
 metadata:
   name: etcd
 spec:
   size: 3
-  # Only https, with certificates on both sides. application.yaml shows how to connect.
-  tls:
-    peer:
-      mode: Require
-    client:
-      mode: Require
-  # Clients that discover members learn an address that outlasts every member.
-  service:
-    advertise: Service
-  storage:
-    size: 1Gi

@@ -9,20 +9,13 @@ spec:
   size: 3
   # This cluster has every object of the control plane.
   deletionProtection: true
-  service:
-    # Clients that discover members, such as Vault and Patroni, learn an address that outlasts every member.
-    advertise: Service
   tls:
-    # Members copy the Secrets of the control plane to each other.
-    peer:
-      mode: Require
-    # kube-apiserver has no flag for a password: its certificate is its user.
     client:
-      mode: Require
       # Only for events.yaml, whose members show this certificate too. "default" is the namespace.
       extraNames: [events-client, events-client.default.svc, events-client.default.svc.cluster.local]
   auth:
     # Confines each EtcdUser to its keys. Without this, no EtcdUser gets a Secret.
+    # kube-apiserver has no flag for a password: its certificate is its user.
     enabled: true
   storage:
     # The quota of the database is a little less than half of this, so there is room for a burst of old revisions.

@@ -8,12 +8,8 @@ spec:
   # A Pod that stops loses its data. With 3 members, the other two have it.
   size: 3
   tls:
-    # Events name Pods, images and users.
-    peer:
-      mode: Require
     # kube-apiserver has one file of CAs and one certificate for all its etcd clusters.
     client:
-      mode: Require
       # So these members show the certificate of control-plane, which has their names.
       issuer:
         type: Secret

@@ -5,11 +5,6 @@ metadata:
   name: memory
 spec:
   size: 3
-  tls:
-    peer:
-      mode: Require
-    client:
-      mode: Require
   storage:
     medium: Memory
     size: 512Mi # counts against the memory limit below

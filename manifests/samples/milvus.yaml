@@ -13,12 +13,6 @@ spec:
   version: 3.5.37
   # The vectors in the object store are of no use without this metadata.
   deletionProtection: true
-  tls:
-    peer:
-      mode: Require
-    # With etcd.ssl, Milvus always shows a certificate.
-    client:
-      mode: Require
   auth:
     # Without this, no EtcdUser gets a Secret.
     enabled: true

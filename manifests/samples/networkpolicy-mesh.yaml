@@ -1,5 +1,5 @@
 # Adds to spec.networkPolicy of the cluster "shop" in Linkerd, or in Istio's ambient mode: docs/network-policy.md.
-# A tunnel port leads to all ports of a Pod, so the cluster needs TLS between its members.
+# A tunnel port leads to all ports of a Pod, so keep the TLS between the members, which is the default.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -16,11 +16,9 @@ spec:
   version: 3.6.18
   # Prevents deletion by mistake. To delete the cluster, set this to false first.
   deletionProtection: true
-  service:
-    # Clients that discover members, such as Vault and Patroni, learn an address that outlasts every member.
-    advertise: Service
   tls:
-    # Only https, with certificates on both sides. docs/tls.md shows how applications connect.
+    # Only https, with certificates on both sides. These are the defaults of a new cluster, written out like the version.
+    # docs/tls.md shows how applications connect.
     peer:
       mode: Require
     client:

@@ -1,4 +1,5 @@
-# etcd's gRPC proxy before the cluster "etcd", which has no users and accepts http. Read docs/proxy.md first: the proxy has limits and leaks.
+# etcd's gRPC proxy before the cluster "etcd", which has no users and says `tls.client.mode: Disabled`.
+# Read docs/proxy.md first: it has that cluster, and the proxy has limits and leaks.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

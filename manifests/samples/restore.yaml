@@ -5,13 +5,6 @@ metadata:
   name: etcd-restored
 spec:
   size: 3
-  tls:
-    peer:
-      mode: Require
-    client:
-      mode: Require
-  storage:
-    size: 1Gi
   bootstrap:
     restore:
       source: Snapshot

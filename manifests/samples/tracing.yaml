@@ -5,11 +5,6 @@ metadata:
   name: traced
 spec:
   size: 3
-  tls:
-    peer:
-      mode: Require
-    client:
-      mode: Require
   storage:
     size: 1Gi
   etcd:

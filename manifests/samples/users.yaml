@@ -15,11 +15,6 @@ spec:
   size: 3
   storage:
     size: 1Gi
-  tls:
-    peer:
-      mode: Require
-    client:
-      mode: Require
   auth:
     enabled: true
     roles:

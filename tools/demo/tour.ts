@@ -1,4 +1,5 @@
 // The order of the demo: create a cluster, start a writer, run the steps under it, and verify all writes.
+import { tlsNames } from '../../src/crd/tls-names.ts';
 import { waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { podKind } from '../../test/support/e2e/kinds.ts';
 import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
@@ -37,10 +38,11 @@ export async function runTour(scenarioRun: ScenarioRun, screen: Screen, quick: b
 
 /** Applies the sample EtcdCluster, and waits until its three members serve. */
 async function createSampleCluster(run: DemoRun): Promise<void> {
-  run.screen.chapter('A cluster of three members, with mutual TLS', ['Bootstrapping', 'StartingMembers']);
+  run.screen.chapter('A cluster of three members, closed by default', ['Bootstrapping', 'StartingMembers']);
   await applyFile(run, 'manifests/samples/cluster.yaml');
   const { status } = await waitUntilSettled(run, clusterName);
   printResult(run, `Three voters of etcd ${status?.version} serve, and one of them can fail.`);
+  run.screen.line(`They use mutual TLS. A client gets in with the Secret ${tlsNames(clusterName).client}.`);
 }
 
 /**

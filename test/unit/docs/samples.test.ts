@@ -7,25 +7,26 @@ import { blocksOf } from '../../support/documents/commands.ts';
 interface Sample {
   readonly kind: string;
   readonly metadata: { readonly name?: string };
-  readonly spec?: { readonly tls?: object };
+  readonly spec?: { readonly tls?: Partial<Record<'peer' | 'client', { readonly mode?: string }>> };
 }
 
-test('members of each sample speak only https', () => {
-  const samples = globSync('manifests/samples/**/*.yaml').flatMap((file): readonly Sample[] =>
+test('the samples take the default of mutual TLS, and the one for production writes it out', () => {
+  const samples = globSync('manifests/{samples,argo-cd/example}/**/*.yaml').flatMap((file): readonly Sample[] =>
     parseAllDocuments(readFileSync(file, 'utf8')).map((one) => one.toJS()),
   );
   const clusters = samples.filter(({ kind }) => kind === 'EtcdCluster');
-  const encrypted = { peer: { mode: 'Require' }, client: { mode: 'Require' } };
+  const modes = clusters.map(({ metadata, spec }) => [metadata.name, spec?.tls?.peer?.mode, spec?.tls?.client?.mode]);
   expect(clusters.length).toBeGreaterThan(5);
-  expect(clusters.map(({ metadata, spec }) => [metadata.name, spec?.tls])).toMatchObject(
-    clusters.map(({ metadata }) => [metadata.name, encrypted]),
-  );
+  expect(modes.filter(([, peer, client]) => (peer ?? client) !== undefined)).toEqual([
+    ['production', 'Require', 'Require'],
+  ]);
 });
 
 test('the manifest in the README is the sample that its commands apply', () => {
   const [, sample = ''] = /^kubectl apply -f (manifests\/samples\/\S+)/m.exec(readFileSync('README.md', 'utf8')) ?? [];
   const shown = blocksOf('README.md').filter(({ language }) => language === 'yaml');
   expect(shown.map(({ text }) => parse(text))).toEqual([parse(readFileSync(sample, 'utf8'))]);
+  expect(parse(readFileSync(sample, 'utf8')).spec).toEqual({ size: 3 });
 });
 
 test('each example with authentication has TLS between members', () => {
@@ -36,7 +37,7 @@ test('each example with authentication has TLS between members', () => {
   );
   const withUsers = examples.filter(({ auth }) => auth?.enabled === true);
   expect(withUsers.length).toBeGreaterThan(3);
-  expect(withUsers.filter(({ tls }) => tls?.peer?.mode !== 'Require').map(({ page }) => page)).toEqual([]);
+  expect(withUsers.filter(({ tls }) => tls?.peer?.mode === 'Disabled').map(({ page }) => page)).toEqual([]);
 });
 
 test.each([

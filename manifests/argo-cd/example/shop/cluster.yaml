@@ -16,11 +16,6 @@ spec:
     retainedClaims: Adopt
   storage:
     size: 8Gi
-  tls:
-    peer:
-      mode: Require
-    client:
-      mode: Require
   auth:
     enabled: true
   backup:
