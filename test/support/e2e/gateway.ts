@@ -3,13 +3,14 @@
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
+import { connect } from 'node:tls';
 import { annotations, labels } from '../../../src/crd/labels.ts';
 import { tlsNames } from '../../../src/crd/tls-names.ts';
 import { secretKind } from '../../../src/kube/objects.ts';
 import { secretFieldText } from '../../../src/pki/secret-data.ts';
 import { podKind } from './kinds.ts';
 import type { MemberPod } from './members.ts';
-import { forwardPort } from './port-forward.ts';
+import { connectToPod } from './port-forward.ts';
 import type { ScenarioRun } from './scenario.ts';
 
 const requestTimeoutMs = 10_000;
@@ -27,19 +28,19 @@ export async function callGateway(run: ScenarioRun, member: string, call: string
   return api.raw('POST', path, { body, deadlineMs: requestTimeoutMs });
 }
 
-/** Uses a forwarded port, because the API server's proxy shows no client certificate. */
+/** Uses port forwarding, because the API server's proxy shows no client certificate. */
 async function postWithTLS(run: ScenarioRun, { metadata }: MemberPod, path: string, body: object): Promise<string> {
   const { api, namespace } = run;
   const cluster = metadata.labels?.[labels.cluster] ?? '';
   const { data } = await api.get(secretKind, { namespace, name: tlsNames(cluster).client });
   const [ca, cert, key] = ['ca.crt', 'tls.crt', 'tls.key'].map((file) => secretFieldText(data, file));
-  using forwarded = await forwardPort(run, { namespace, name: metadata.name }, 2379);
-  const server = { host: '127.0.0.1', port: forwarded.port, servername: `${cluster}-client.${namespace}.svc` };
-  const signal = AbortSignal.timeout(requestTimeoutMs);
-  const call = request({ ...server, method: 'POST', path, ca, cert, key, signal, agent: false });
+  const servername = `${cluster}-client.${namespace}.svc`;
+  const socket = await connectToPod(run, metadata.name, 2379);
+  const createConnection = () => connect({ socket, servername, ca, cert, key });
+  const call = request({ method: 'POST', path, createConnection, signal: AbortSignal.timeout(requestTimeoutMs) });
   call.end(JSON.stringify(body));
   const [answer] = await once(call, 'response');
-  // kubectl can reset the connection after the answer. An error before its end is thrown by `text`.
+  // An error before the end of the answer is thrown by `text`, and a later one does not matter.
   call.on('error', () => undefined);
   const answered = await text(answer);
   if (answer.statusCode >= 300) throw new Error(`POST ${path} at ${metadata.name}: ${answer.statusCode} ${answered}`);

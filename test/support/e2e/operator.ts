@@ -1,4 +1,6 @@
 // Installs, kills, freezes and queries the operator. Its Deployment brings killed replicas back.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import type { Lease } from '../../../src/kube/objects.ts';
 import { replicaOwning } from '../../../src/kube/sharding/shard-table.ts';
 import { imageReference } from '../../../tools/build/images.ts';
@@ -6,7 +8,6 @@ import { installOperator, type Installation } from '../../../tools/install.ts';
 import { assertInvariant } from './failures.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { leaseKind, podKind } from './kinds.ts';
-import { forwardPort } from './port-forward.ts';
 import { until } from './wait.ts';
 
 export const operatorNamespace = 'etcd-operator-system';
@@ -133,15 +134,24 @@ export async function lastDump(run: ScenarioRun, cluster: string): Promise<strin
  * the text of a page that is not OK.
  */
 export async function fetchDebugPage(
-  run: ScenarioRun,
+  { kubeconfig, local }: ScenarioRun,
   pod: string,
   path: string,
   podPort = debugPort,
 ): Promise<string> {
-  using forwarded = await forwardPort(run, { namespace: operatorNamespace, name: pod }, podPort);
-  const url = `http://127.0.0.1:${forwarded.port}${path}`;
-  const answer = await fetch(url, { signal: AbortSignal.timeout(requestTimeoutMs) });
-  const text = await answer.text();
-  if (!answer.ok) throw new Error(text.trim());
-  return text;
+  const place = ['--kubeconfig', kubeconfig, '--namespace', operatorNamespace];
+  const forward = ['port-forward', `pod/${pod}`, `:${podPort}`, ...place];
+  const child = spawn(local?.kubectlPath ?? 'kubectl', forward, { stdio: ['ignore', 'pipe', 'ignore'] });
+  try {
+    const [line] = await once(child.stdout.setEncoding('utf8'), 'data', {
+      signal: AbortSignal.timeout(requestTimeoutMs),
+    });
+    const port = /127\.0\.0\.1:(\d+)/.exec(String(line))?.[1];
+    const answer = await fetch(`http://127.0.0.1:${port}${path}`, { signal: AbortSignal.timeout(requestTimeoutMs) });
+    const text = await answer.text();
+    if (!answer.ok) throw new Error(text.trim());
+    return text;
+  } finally {
+    child.kill('SIGTERM');
+  }
 }
