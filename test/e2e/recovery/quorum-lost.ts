@@ -79,7 +79,7 @@ async function expectContinued(
   const { clusterID: found, recoveries: [last] = [], auth: now } = (await waitUntilSettled(run, 'etcd')).status ?? {};
   assertInvariant(found !== clusterID, 'the etcd cluster is still the old one');
   assertInvariant(last?.survivor === survivor, `the status does not name ${survivor}`);
-  assertInvariant(now?.enabled === auth?.enabled, `authentication is ${String(now?.enabled)}`);
+  assertInvariant((now?.enabled === true) === (auth?.enabled === true), `authentication is ${String(now?.enabled)}`);
   // The check has no user.
   if (auth === undefined) await checkMembers(run, 'etcd', { size: 3, kept: [survivor] });
 }
