@@ -141,6 +141,9 @@ test/unit/controllers/cluster/loop/auth/operator-login.test.ts:
   - members ask for certificates until the operator has its password
   - a user _operator of others never gets the role root with its password
   - a password that another object hands to an application is not that of the operator
+test/contract/crd/crd-protections.test.ts:
+  - users, roles and the sources of a NetworkPolicy are refused without enabled
+  - members give up client certificates only if the manifest says whether they ask for a user
 test/unit/controllers/cluster/loop/auth/change-to-passwords-only.test.ts:
   - members with certificates or restored data ask for certificates until authentication is on
 test/unit/controllers/cluster/loop/auth/operator-lockout.test.ts:

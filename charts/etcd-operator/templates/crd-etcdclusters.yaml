@@ -123,6 +123,10 @@ spec:
                 - rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled') || !has(self.auth.enabled) || !has(self.tls) || !has(self.tls.client.mode)"
                   message: "Authentication needs client TLS: set spec.tls.client.mode to Allow or Require"
                   fieldPath: .auth.enabled
+                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!(has(self.tls) && !self.tls.client.requireCertificate && !(has(self.tls.client.mode) && self.tls.client.mode == 'Disabled') && !(has(self.auth) && has(self.auth.enabled))) || (oldSelf.hasValue() && has(oldSelf.value().tls) && !oldSelf.value().tls.client.requireCertificate && !(has(oldSelf.value().tls.client.mode) && oldSelf.value().tls.client.mode == 'Disabled') && !(has(oldSelf.value().auth) && has(oldSelf.value().auth.enabled))))
+                  message: "tls.client.requireCertificate: false needs auth.enabled. Set it to true, so that clients need a password. Or set it to false: everybody who can connect then has all rights"
+                  fieldPath: .auth.enabled
+                  optionalOldSelf: true
                 - rule: "!has(self.bootstrap) || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.policy) || self.bootstrap.fromBackup.policy == 'Never' || (has(self.backup) && has(self.backup.destination))"
                   message: bootstrap.fromBackup needs backup.destination. Set it, or set the policy to Never
                 - rule: "!has(self.bootstrap) || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.policy) || self.bootstrap.fromBackup.policy == 'Never' || self.storage.medium != 'Memory'"
@@ -1266,7 +1270,11 @@ spec:
                   x-kubernetes-validations:
                     - rule: "!has(self.users) || self.users.all(user, !has(user.roles) || user.roles.all(role, role == 'root' || (has(self.roles) && self.roles.exists(each, each.name == role))))"
                       message: "auth.users: each role must be in auth.roles, or be root"
-                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.enabled || !has(self.delegations) || size(self.delegations) == 0)
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (has(self.enabled) || !((has(self.users) && size(self.users) > 0) || (has(self.roles) && size(self.roles) > 0) || has(self.rootPasswordSecret)))
+                      message: "auth with users, roles or rootPasswordSecret needs auth.enabled. Set it to true, so that each client needs a user. Or set it to false: each client then has all rights"
+                      fieldPath: .enabled
+                      optionalOldSelf: true
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || ((has(self.enabled) && self.enabled) || !has(self.delegations) || size(self.delegations) == 0)
                       message: "auth.delegations need auth.enabled: true. Without authentication, each certificate opens all keys"
                       fieldPath: .enabled
                       optionalOldSelf: true
@@ -1278,8 +1286,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: "Each client needs a user. This needs tls.client. The operator first creates all users, and then turns authentication on. Default: false."
-                      default: false
+                      description: "Each client needs a user. This needs tls.client. The operator first creates all users, and then turns authentication on. With false, it only prepares the users. Required beside users, roles or rootPasswordSecret, and with tls.client.requireCertificate: false."
                     rootPasswordSecret:
                       description: "The password of the user root, who has all rights. The operator uses it only if etcd refuses the password of its own user. Default: a random one that is stored nowhere."
                       type: object
@@ -2313,12 +2320,16 @@ spec:
                       description: "Whether the Service has addresses of one or two IP families. Default: SingleStack."
                 networkPolicy:
                   description: The ingress NetworkPolicy CLUSTER-members. It admits the operator, its Pods for this cluster, delegated namespaces, and the sources in these lists. It needs a network plugin that enforces policies. A change restarts no member.
+                  x-kubernetes-validations:
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (has(self.enabled) || !(has(self.clients) || has(self.metrics)) || (oldSelf.hasValue() && (has(oldSelf.value().clients) || has(oldSelf.value().metrics)) && !(has(oldSelf.value().enabled) && oldSelf.value().enabled)))
+                      message: "networkPolicy with clients or metrics needs networkPolicy.enabled. Set it to true, so that only these sources can connect. Or set it to false: the operator then creates no policy"
+                      fieldPath: .enabled
+                      optionalOldSelf: true
                   type: object
                   properties:
                     enabled:
                       type: boolean
-                      description: "The operator creates the policy and repairs it. Default: false."
-                      default: false
+                      description: The operator creates the policy and repairs it. Required beside clients or metrics.
                     clients:
                       type: array
                       maxItems: 32

@@ -221,9 +221,6 @@ export const specDefaults = {
     },
     "auth": {
       "properties": {
-        "enabled": {
-          "default": false
-        },
         "rootPasswordSecret": {
           "properties": {
             "key": {
@@ -328,13 +325,6 @@ export const specDefaults = {
       "properties": {
         "type": {
           "default": "ClusterIP"
-        }
-      }
-    },
-    "networkPolicy": {
-      "properties": {
-        "enabled": {
-          "default": false
         }
       }
     },

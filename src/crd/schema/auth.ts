@@ -133,13 +133,34 @@ const delegationSchema = object('Keys that the EtcdUsers of other namespaces can
 /** CEL: the role is root, or is defined in `auth.roles`. */
 const isKnownRoleCEL = "role == 'root' || (has(self.roles) && self.roles.exists(each, each.name == role))";
 
+const hasItemsCEL = (field: string): string => `(has(self.${field}) && size(self.${field}) > 0)`;
+
+/** CEL: members with https would ask for no certificate, and the spec does not say whether they ask for a user. */
+const isLoginUndecidedCEL = (spec: string): string =>
+  [
+    `has(${spec}.tls) && !${spec}.tls.client.requireCertificate`,
+    `!(has(${spec}.tls.client.mode) && ${spec}.tls.client.mode == 'Disabled')`,
+    `!(has(${spec}.auth) && has(${spec}.auth.enabled))`,
+  ].join(' && ');
+
+/**
+ * The rule for the whole spec that `requireCertificate: false` needs `auth.enabled`. A cluster that was stored without
+ * it can still change its other fields.
+ */
+export const loginUndecidedRule = unlessStored({
+  rule: `!(${isLoginUndecidedCEL('self')}) || (oldSelf.hasValue() && ${isLoginUndecidedCEL('oldSelf.value()')})`,
+  message: messages.loginUndecided,
+  fieldPath: '.auth.enabled',
+});
+
 /** The schema of an EtcdCluster's `spec.auth`: the users of etcd and their permissions. */
 export const authSchema = object(
   'Users of etcd, and what they are allowed to do. Users and roles that are not listed stay as they are. Default: everybody who can connect has all rights.',
   {
-    enabled: flag(
-      'Each client needs a user. This needs tls.client. The operator first creates all users, and then turns authentication on. Default: false.',
-      { default: false },
+    enabled: Type.Optional(
+      flag(
+        'Each client needs a user. This needs tls.client. The operator first creates all users, and then turns authentication on. With false, it only prepares the users. Required beside users, roles or rootPasswordSecret, and with tls.client.requireCertificate: false.',
+      ),
     ),
     rootPasswordSecret: Type.Optional(
       secretKeyRefSchema(
@@ -172,7 +193,12 @@ export const authSchema = object(
         message: messages.unknownRole,
       },
       unlessStored({
-        rule: 'self.enabled || !has(self.delegations) || size(self.delegations) == 0',
+        rule: `has(self.enabled) || !(${hasItemsCEL('users')} || ${hasItemsCEL('roles')} || has(self.rootPasswordSecret))`,
+        message: messages.authUndecided,
+        fieldPath: '.enabled',
+      }),
+      unlessStored({
+        rule: '(has(self.enabled) && self.enabled) || !has(self.delegations) || size(self.delegations) == 0',
         message: messages.delegationsNeedAuth,
         fieldPath: '.enabled',
       }),

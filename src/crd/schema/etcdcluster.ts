@@ -3,7 +3,7 @@
 import { Type, type Static } from '@sinclair/typebox';
 import { minorRange, minors } from '../../etcd/versions.ts';
 import type { KubeObject } from '../../kube/objects.ts';
-import { authSchema } from './auth.ts';
+import { authSchema, loginUndecidedRule } from './auth.ts';
 import { backupSchema } from './backup.ts';
 import { durationSchema } from './duration.ts';
 import { etcdSettingsSchema } from './etcd.ts';
@@ -153,6 +153,7 @@ const specRules: readonly CELRule[] = [
     message: messages.authTLS,
     fieldPath: '.auth.enabled',
   },
+  loginUndecidedRule,
   {
     rule: `${withoutFromBackupCEL} || (has(self.backup) && has(self.backup.destination))`,
     message: messages.fromBackupDestination,

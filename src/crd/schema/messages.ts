@@ -126,6 +126,10 @@ export const messages = {
   certificateDuration: `tls.duration must be a duration from 1d to 730d, such as 90d. ${units}`,
   renewBefore: `tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. The default is 30d. ${units}`,
   authTLS: 'Authentication needs client TLS: set spec.tls.client.mode to Allow or Require',
+  authUndecided:
+    'auth with users, roles or rootPasswordSecret needs auth.enabled. Set it to true, so that each client needs a user. Or set it to false: each client then has all rights',
+  loginUndecided:
+    'tls.client.requireCertificate: false needs auth.enabled. Set it to true, so that clients need a password. Or set it to false: everybody who can connect then has all rights',
   userName: 'auth.users: a name must not be empty',
   certificateUser:
     'auth.users: certificate: true needs the Secret CLUSTER-user-NAME, so the name must be like shop-1.eu: up to 64 lower case letters, digits, dashes and dots. With passwordSecret alone, any name works',
@@ -155,6 +159,8 @@ export const messages = {
     'etcd.tracing.endpoint must be a host and a port, such as collector.monitoring:4317, without http:// or a path. For TLS, set caSecret',
   tracingRate: 'etcd.tracing.samplingRatePerMillion must be from 0 to 1000000',
   tracingSecret: 'etcd.tracing.caSecret must be the name of a Secret in the same namespace, such as collector-ca',
+  policyUndecided:
+    'networkPolicy with clients or metrics needs networkPolicy.enabled. Set it to true, so that only these sources can connect. Or set it to false: the operator then creates no policy',
   policyPeer:
     'an entry of networkPolicy needs podSelector, namespaceSelector or both, or else only ipBlock. For all Pods of this namespace, write podSelector: {}',
   policyOperator: 'in a selector of networkPolicy, In and NotIn need values, and Exists and DoesNotExist take none',

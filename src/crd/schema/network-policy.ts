@@ -3,7 +3,7 @@
 import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
-import { choice, flag, list, object, text } from './schema.ts';
+import { choice, flag, list, object, text, unlessStored } from './schema.ts';
 
 /** The schema of a label's value in a selector. */
 const labelValue = text('The value of a label.', { maxLength: 63 });
@@ -92,10 +92,15 @@ const policyPeerSchema = object(
   },
 );
 
+/** An empty list counts too: it asks that nobody can connect. */
+const hasSourcesCEL = (policy: string): string => `(has(${policy}.clients) || has(${policy}.metrics))`;
+const isOffWithSourcesCEL = (policy: string): string =>
+  `${hasSourcesCEL(policy)} && !(has(${policy}.enabled) && ${policy}.enabled)`;
+
 export const networkPolicySchema = object(
   'The ingress NetworkPolicy CLUSTER-members. It admits the operator, its Pods for this cluster, delegated namespaces, and the sources in these lists. It needs a network plugin that enforces policies. A change restarts no member.',
   {
-    enabled: flag('The operator creates the policy and repairs it. Default: false.', { default: false }),
+    enabled: Type.Optional(flag('The operator creates the policy and repairs it. Required beside clients or metrics.')),
     clients: Type.Optional(
       list(
         'Who can connect to port 2379. At most 32. Default: no application, also not in this namespace.',
@@ -110,6 +115,17 @@ export const networkPolicySchema = object(
         8,
       ),
     ),
+  },
+  {
+    rules: [
+      // Server-side apply replaces this whole object, so the manifest of a stored policy that is off arrives without
+      // `enabled`.
+      unlessStored({
+        rule: `has(self.enabled) || !${hasSourcesCEL('self')} || (oldSelf.hasValue() && ${isOffWithSourcesCEL('oldSelf.value()')})`,
+        message: messages.policyUndecided,
+        fieldPath: '.enabled',
+      }),
+    ],
   },
 );
 

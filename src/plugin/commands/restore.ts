@@ -189,7 +189,9 @@ export function restoredClusterManifest(cluster: EtcdCluster, name: string, rest
   const { metadata, status } = cluster;
   const spec = withGrownSize(cluster.spec, status?.grownSize);
   const { service: _, bootstrap: _bootstrap, standby: _standby, deletionProtection: _protection, auth, ...rest } = spec;
-  const same = auth ? { ...rest, auth: { ...auth, delegations: undefined } } : rest;
+  // A new cluster without client certificates must say `auth.enabled`. The original can be older than this rule.
+  const enabled = auth?.enabled ?? (spec.tls?.client.requireCertificate === false ? false : undefined);
+  const same = enabled === undefined ? rest : { ...rest, auth: { ...auth, enabled, delegations: undefined } };
   return {
     apiVersion,
     kind: etcdClusters.kind,

@@ -7,7 +7,7 @@ import { CliError } from '../kubectl.ts';
 import { wrapText } from '../text.ts';
 import { yamlComment, yamlDocument } from '../yaml.ts';
 import { proposedAdditions } from './additions.ts';
-import { clientTLSSpecOf, feederSecret, sourceTLSOf, tlsSpecOf } from './certificates.ts';
+import { clientTLSSpecOf, feederSecret, sourceTLSOf, type SourceTLS, tlsSpecOf } from './certificates.ts';
 import { clientNotes } from './clients.ts';
 import { flagNotes } from './flags.ts';
 import {
@@ -22,7 +22,7 @@ import {
 } from './installation.ts';
 import { advertisedSpecOf, areMembersDiscoverable, listenerNotes } from './listeners.ts';
 import { podNotes } from './pod-settings.ts';
-import { findRootPassword } from './root-password.ts';
+import { findRootPassword, type PasswordSecretRef } from './root-password.ts';
 import { hostsOf, movableServicesOf, routesToAnyMember, routesToEachMember, sourceURLsOf } from './services.ts';
 import { clientListener, type SourceEtcdSettings } from './settings.ts';
 import { compactionOf, etcdLimitsOf, placementOf, storageAndQuotaFor, targetVersionFor } from './tuning.ts';
@@ -110,11 +110,17 @@ function connectivitySpecOf(
     spec: {
       service: advertised.spec,
       tls: tls.spec,
-      auth: password.spec && { enabled: true, rootPasswordSecret: password.spec },
+      auth: authSpecOf(password.spec, old),
       standby: { source: 'Endpoints', endpoints, services: services.spec.map(metadataNameOf) },
     },
     notes: [password, feeder, client, tls, urls, services, advertised].flatMap((part) => part?.notes ?? []),
   };
+}
+
+/** Builds `spec.auth`. Members with https that ask for no certificate need it also without a password. */
+function authSpecOf(rootPasswordSecret: PasswordSecretRef | undefined, old: SourceTLS | undefined): object | undefined {
+  if (rootPasswordSecret !== undefined) return { enabled: true, rootPasswordSecret };
+  return old?.asksForCertificate === false ? { enabled: false } : undefined;
 }
 
 /** The heading of each kind of migration note, in the order of the output. */

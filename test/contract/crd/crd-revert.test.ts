@@ -60,6 +60,7 @@ const cluster = {
     peer: { mode: 'Require', issuer: { type: 'Secret', secretName: 'a' } },
   },
   auth: {
+    enabled: false,
     roles: [{ name: 'a', permissions: [{ access: 'Read', prefix: '/' }] }],
     users: [{ name: 'a', certificate: true }],
   },
@@ -182,7 +183,8 @@ test.each(releasesWithPodHashes)(
   async (release) => {
     for (const line of releasedLines('pod-hashes.jsonl', release)) {
       const { spec: given, settings, version, tls, hashes }: Member = JSON.parse(line);
-      const [stored] = await applyAll('EtcdCluster', [given]);
+      // Without client certificates, a new cluster must say `auth.enabled`.
+      const [stored] = await applyAll('EtcdCluster', [{ auth: { enabled: false }, ...given }]);
       expect(stored).toEqual(expect.any(Object));
       const spec = withDefaults(Object(stored));
       expect({ ...podHashesOf(spec, settings, version, tls), storage: storageHash(spec) }).toEqual(hashes);

@@ -74,7 +74,7 @@ test.each<[RawSpec, string]>([
     },
     messages.serverUser,
   ],
-  [{ auth: { users: [{ name: '_operator' }] } }, messages.operatorUser],
+  [{ auth: { enabled: false, users: [{ name: '_operator' }] } }, messages.operatorUser],
 ])('the cluster %j is refused', async (spec, message) => {
   expect(validationMessages(await env.create(spec))).toEqual([message]);
 });

@@ -80,8 +80,7 @@ async function createObjects(namespace: string, endpoint: string, { transport, a
     return testEnv.put('EtcdUser', `${namespace}/app`, { cluster: { name: 'etcd', namespace: 'platform' } }, status);
   }
   const client = { mode: 'Require', requireCertificate: transport === withCertificates };
-  const users = auth === undefined ? {} : { auth: { enabled: true, ...auth } };
-  const spec = transport === 'http' ? {} : { tls: { client }, ...users };
+  const spec = transport === 'http' ? {} : { tls: { client }, auth: { enabled: auth !== undefined, ...auth } };
   return testEnv.put('EtcdCluster', `${namespace}/etcd`, spec, { endpoint });
 }
 

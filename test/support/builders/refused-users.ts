@@ -2,8 +2,8 @@
 import { messages } from '../../../src/crd/schema/messages.ts';
 import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
-/** Builds an EtcdCluster spec with only these `auth` settings. */
-const specWithAuth = (changes: RawSpec): RawSpec => ({ auth: changes });
+/** Builds an EtcdCluster spec with only these `auth` settings. By default, authentication is off. */
+const specWithAuth = (changes: RawSpec): RawSpec => ({ auth: { enabled: false, ...changes } });
 /** Builds an EtcdCluster spec with one etcd role that has this permission. */
 const specWithPermission = (permission: RawSpec): RawSpec =>
   specWithAuth({ roles: [{ name: 'a', permissions: [{ access: 'Read', ...permission }] }] });

@@ -8,7 +8,7 @@ test('a field that an older CRD lacks gets its default, also inside a list, and 
   expect(withDefaults(stored)).toMatchObject({
     size: 0,
     integrity: { checkAtBoot: false, onCorruption: 'Replace' },
-    auth: { enabled: false, users: [{ name: 'shop', certificate: false }] },
+    auth: { users: [{ name: 'shop', certificate: false }] },
   });
 });
 

@@ -150,3 +150,9 @@ test('a copy from a snapshot has the users of its cluster, and is not open to ot
   );
   expect(['report', 'delegations'].filter((word) => copy.includes(word))).toEqual(['report']);
 });
+
+test('a copy of a cluster that asks for neither a certificate nor a user says so', () => {
+  const spec = defaulted({ tls: { client: { mode: 'Require', requireCertificate: false } } });
+  const copy = restoredClusterManifest({ spec }, 'copy', { source: 'Snapshot', snapshotName: 'first' });
+  expect(copy).toMatchObject({ spec: { auth: { enabled: false } } });
+});

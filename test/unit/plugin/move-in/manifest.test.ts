@@ -314,6 +314,10 @@ describe('TLS', () => {
     expect(specOf(serving(['etcd'], ...held)).standby.endpoints.tlsSecret).toBe('root');
   });
 
+  test('the manifest says that authentication is off if clients show neither a certificate nor a password', () => {
+    expect(specOf(flagged('--cert-file=/a', '--key-file=/b')).auth).toEqual({ enabled: false });
+  });
+
   test('--auto-tls is named as an obstacle', () =>
     expect(saidOf(flagged('--auto-tls'))).toContain('cannot check such a certificate'));
 });

@@ -204,7 +204,7 @@ export const wantsAuth = ({ cluster }: Pick<Observed, 'cluster'>): boolean => cl
 export const shouldDisableAuth = (o: AuthStateInputs): boolean =>
   isAuthOn(o) &&
   !wantsAuth(o) &&
-  (o.cluster.spec.auth !== undefined || includesEntry(currentAuthNotes(o).made, enabledEntry));
+  (o.cluster.spec.auth?.enabled === false || includesEntry(currentAuthNotes(o).made, enabledEntry));
 
 /** The etcd users of `spec.auth` whose password is in a Secret, each with that Secret. */
 export const usersWithPasswordSecret = ({ cluster: { spec } }: Pick<Observed, 'cluster'>): readonly UserWithSecret[] =>

@@ -139,6 +139,9 @@ testRuleTable(authenticationRule, {
     given: observed(wanted, inEtcd(all), noted(all)),
     expected: { kind: 'stalled', reason: 'PasswordsNeedTLS', holds: [] },
   },
+  'authentication was turned on by hand, and auth does not say enabled': {
+    given: observed(withSpec({ auth: {} }), https, inEtcd([...rootEntries, { kind: 'Enabled' }]), noted([], {})),
+  },
   'authentication is to be off': {
     given: observed(
       withSpec({ auth: authSpec({ enabled: false }) }),
