@@ -146,6 +146,10 @@ test/contract/crd/crd-protections.test.ts:
   - members give up client certificates only if the manifest says whether they ask for a user
 test/unit/controllers/cluster/loop/auth/change-to-passwords-only.test.ts:
   - members with certificates or restored data ask for certificates until authentication is on
+test/unit/controllers/cluster/loop/auth/closed-from-the-start.test.ts:
+  - the first members of a new cluster ask for certificates until authentication is on
+  - so does the Pod that follows the last one
+  - a member in memory is replaced to let clients in, and waits for no window
 test/unit/controllers/cluster/loop/auth/operator-lockout.test.ts:
   - restored data lets the operator in, whatever users it has
   - no Service sends clients without a certificate to a member that asks for one

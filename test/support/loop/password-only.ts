@@ -75,6 +75,15 @@ export class PasswordOnlyCluster {
   readonly expectServesPasswords = async (): Promise<void> =>
     expect((await this.pods()).filter((pod) => pod.inQuorum && !pod.deleting && !pod.withoutCertificates)).toEqual([]);
 
+  /** No Pod runs that asks for neither a certificate nor a user, whether or not a Service has it. */
+  readonly expectClosed = async (): Promise<void> => {
+    const open = (await this.pods()).filter(
+      ({ withoutCertificates, container, ip = '' }) =>
+        withoutCertificates && container.state === 'running' && !isAuthOn(this.env.etcd.logOf(ip)),
+    );
+    expect(open).toEqual([]);
+  };
+
   /** Authentication is on, no member asks for a certificate, and etcd accepts the password in the Secret. */
   async expectLoggedIn(size = 3): Promise<void> {
     const log = this.env.etcd.logOf((await anyMember(this.env)).host);

@@ -4,6 +4,7 @@ import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
 import { deepEqual } from '../../../values/deep-equal.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { awaitsAuth } from '../assess/auth/auth.ts';
 import { wantsPasswordAuth } from '../assess/auth/login.ts';
 import { clusterName, originalUIDOf } from '../assess/identity.ts';
 import { mediumOfNewMembers } from '../assess/medium.ts';
@@ -59,9 +60,12 @@ export function createPodStep(o: Observed, wanted: NewMemberPod): Extract<Step, 
   const volumeBytes = (found?.claim && nextSize(found.claim)) ?? bytesOf(spec.storage.size);
   const pod = withAnnotation(placed, notes.volumeBytes, String(volumeBytes));
   const isForOperator =
-    wantsPasswordAuth(o) && spec.tls?.client.requireCertificate === true && spec.storage.medium !== 'Memory';
-  // The mark says that the Pod requires client certificates only so that the operator gets in. The rule `login`
-  // restarts such a member as soon as it can. A member in memory has to be replaced, as in any rollout.
+    wantsPasswordAuth(o) &&
+    spec.tls?.client.requireCertificate === true &&
+    (spec.storage.medium !== 'Memory' || awaitsAuth(o));
+  // The mark says that the Pod requires client certificates only so that the operator gets in. Such a member gets no
+  // clients, and is restarted or replaced as soon as it can be. In memory, only a member of a new cluster has the mark:
+  // the others have clients, and are replaced as in any rollout.
   return { kind: 'CreatePod', member, pod: isForOperator ? withAnnotation(pod, notes.letsOperatorIn, 'true') : pod };
 }
 

@@ -6,6 +6,7 @@ import { clientTLSModeOf } from '../../../../crd/helpers/tls-modes.ts';
 import { operatorUser } from '../../../../etcd/auth.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { isInMemory } from '../medium.ts';
 import { awaitsAuth, isAuthOn, isBetween34And35, currentAuthNotes, wantsAuth } from './auth.ts';
 
 /** The fields of an observation that decide how the operator authenticates to etcd. */
@@ -71,12 +72,13 @@ function awaitsPassword(o: OperatorLoginInputs, m: ObservedMember | undefined): 
 }
 
 /**
- * Whether members need client certificates until authentication is on. Until authentication is on, only certificates
- * protect the keys: those of a cluster that has asked for them so far, or those of a snapshot.
+ * Whether members need client certificates until authentication is on, because nothing else keeps strangers out: a
+ * watch or a user from that time would last. Not if the Pods show that the cluster is open already.
  */
 function awaitsUsers(o: OperatorLoginInputs): boolean {
   if (!wantsPasswordAuth(o) || isAuthOn(o) || o.members.some(runsWithoutClientCertAuth)) return false;
-  return isRestored(o) || o.members.some(({ pod }) => (pod?.tls?.client ?? 'Off') !== 'Off');
+  const modes = o.members.flatMap(({ pod }) => (pod === undefined ? [] : [pod.tls?.client ?? 'Off']));
+  return isRestored(o) || modes.length === 0 || modes.some((mode) => mode !== 'Off');
 }
 
 /** Whether the data of any member comes, or is about to come, from a restore. */
@@ -106,6 +108,10 @@ export const isForOperatorOnly = (o: OperatorLoginInputs, { pod }: ObservedMembe
   wantsPasswordAuth(o) &&
   !awaitsUsers(o) &&
   (isOperatorPasswordSet(o) || (o.members.some(runsWithoutClientCertAuth) && !isBetween34And35(o)));
+
+/** Whether such a member cannot restart to let clients in, because its data is in memory. */
+export const awaitsReplacementForClients = (o: OperatorLoginInputs, m: ObservedMember): boolean =>
+  isInMemory(o, m) && isForOperatorOnly(o, m);
 
 /** Whether the operator cannot log in at this member: the member would know it only by a password, and accepts none. */
 export const locksOutOperator = (o: OperatorLoginInputs, m: ObservedMember): boolean =>

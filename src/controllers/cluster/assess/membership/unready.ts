@@ -6,6 +6,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { hasTimerLasted, timer } from '../../observed/timers.ts';
 import { awaitsAuth } from '../auth/auth.ts';
+import { isForOperatorOnly } from '../auth/login.ts';
 import { isKeptFromClients } from '../degraded/mitigation.ts';
 import { isHeldByEndpoints, type Clients } from '../diagnosis/clients.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
@@ -35,9 +36,11 @@ export function isUnrouted(o: Observed, m: ObservedMember): boolean {
 const isWithheldOnPurpose = (o: Observed, m: ObservedMember): boolean =>
   Math.abs(o.now - (m.pod?.stoppingSince ?? m.pod?.withdrawnAt ?? 0)) < withdrawalExpiryMs(o) ||
   m.latch.data === 'Differs' ||
-  awaitsAuth(o) ||
+  isWithheldForAuth(o, m) ||
   (isGateHeldForComparison(o, m) && !isComparisonOverdue(o, m)) ||
   isKeptFromClients(o, m);
+
+const isWithheldForAuth = (o: Observed, m: ObservedMember): boolean => awaitsAuth(o) || isForOperatorOnly(o, m);
 
 /**
  * `waiting`: the cluster is not Ready. `lasting`: it is also Degraded. `overdue`: it is also Stalled. Undefined for a

@@ -6,6 +6,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { hasTimerLasted, timer, type Timer } from '../../observed/timers.ts';
 import { awaitsAuth } from '../auth/auth.ts';
+import { awaitsReplacementForClients } from '../auth/login.ts';
 import { openIncidentOf } from '../degraded/incidents.ts';
 import { isKeptFromClients } from '../degraded/mitigation.ts';
 import { isRoutable } from '../diagnosis/clients.ts';
@@ -55,8 +56,11 @@ function isExcused(o: Observed, m: ObservedMember): boolean {
   const { server, health } = diagnose(o, m);
   if (isStandbyCluster(o) || isOnDeadNode(o, m) || awaitsDNS(o, server) || hasOtherData(m)) return true;
   if (health.state === 'defragmenting' || isWithdrawnAsDegraded(o, m)) return true;
-  return isHealthy(m) && (isStartAwaited(o, m) || awaitsAuth(o) || isWithdrawnForChange(o, m));
+  return isHealthy(m) && isGateClosedOnPurpose(o, m);
 }
+
+const isGateClosedOnPurpose = (o: Observed, m: ObservedMember): boolean =>
+  isStartAwaited(o, m) || awaitsAuth(o) || awaitsReplacementForClients(o, m) || isWithdrawnForChange(o, m);
 
 /** The gate of a new Pod has never been open. Only a slow disk is known to be none of its spec's doing. */
 const isWithdrawnAsDegraded = (o: Observed, m: ObservedMember): boolean =>

@@ -17,6 +17,7 @@ import {
 } from '../../assess/auth/login.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
 import { clusterName, isLatched, latchedClusterID } from '../../assess/identity.ts';
+import { isInMemory } from '../../assess/medium.ts';
 import { healthyVoters, isHealthy, isOnCordonedNode, voters } from '../../assess/members.ts';
 import { currentTLS } from '../../assess/tls/tls.ts';
 import type { OperatorSecretFacts } from '../../observed/auth/login.ts';
@@ -153,12 +154,14 @@ function operatorUserSteps(
 
 /**
  * Restarts a member that still requires client certificates, once the operator has its password. No client uses the
- * member, so this waits for no maintenance window. Its vote counts, so all others must be healthy.
+ * member, so this waits for no maintenance window. Its vote counts, so all others must be healthy. A member in memory
+ * is replaced instead.
  */
 function restartForClients(o: Observed): RuleVerdict | undefined {
   const all = voters(o);
   const m = all.find(
-    (each) => isForOperatorOnly(o, each) && each.pod?.inQuorum === false && !isOnCordonedNode(o, each),
+    (each) =>
+      isForOperatorOnly(o, each) && each.pod?.inQuorum === false && !isOnCordonedNode(o, each) && !isInMemory(o, each),
   );
   if (m === undefined || !isOperatorPasswordSet(o) || !isLatched(m)) return undefined;
   const isSafe = all.every((each) => isHealthy(each) && each.pod?.deleting === false);

@@ -2,6 +2,7 @@
 // Why all reasons share two rules: docs/decisions/0004-members-that-go.md
 import { memoizeByObject } from '../../../../values/memo.ts';
 import { isAnnouncing } from '../../assess/announcement.ts';
+import { awaitsReplacementForClients } from '../../assess/auth/login.ts';
 import { diskLossReason, listedDataLossReason } from '../../assess/data.ts';
 import { openIncidentOf } from '../../assess/degraded/incidents.ts';
 import { isBeyondRepair } from '../../assess/degraded/mitigation.ts';
@@ -177,9 +178,11 @@ const replacesOnlyVoter = (o: Observed): boolean =>
 
 /**
  * Whether a paused rollout, a missing node port or a closed maintenance window stops replacements. One that has begun
- * continues when the window closes.
+ * continues when the window closes. The first members of a new cluster in memory get no clients while they ask for
+ * certificates, so nothing holds up their replacement.
  */
 function isReplacementPaused(o: Observed): boolean {
+  if (voters(o).some((m) => awaitsReplacementForClients(o, m))) return false;
   // More members exist, or are being created, than are wanted.
   const isReplacing = o.members.filter((m) => m.listed !== undefined).length + newMembers(o).length > wantedSize(o);
   // The replacement of the only voter takes the place of the restart that the rule `correction` gives to others.

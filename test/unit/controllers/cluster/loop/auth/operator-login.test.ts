@@ -33,16 +33,13 @@ const neverLockedOut = async () => expect((await all.plan())?.reason).not.toBe('
 const restarts = (): number => all.operator.writes.filter((write) => /^(evict|delete) Pod/.test(write)).length;
 
 describe('a new cluster', () => {
-  test('gets the user before authentication, and no member ever asks for a certificate', async () => {
-    all.check = async () => {
-      await neverLockedOut();
-      expect((await all.pods()).filter((pod) => !pod.withoutCertificates)).toEqual([]);
-    };
+  test('gets the user before authentication, and each member restarts once', async () => {
+    all.check = neverLockedOut;
     await all.createSettled();
     await all.expectLoggedIn();
     expect(await all.password()).toMatch(/^[\w-]{43}$/);
     expect(await passwordOf(env, 'root')).toBeUndefined();
-    expect([restarts(), all.operator.errors]).toEqual([0, []]);
+    expect([restarts(), all.operator.errors]).toEqual([3, []]);
   });
 
   test('has the password in its Secret only', async () => {
