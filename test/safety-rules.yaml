@@ -1226,8 +1226,9 @@ test/unit/controllers/cluster/loop/recovery/bootstrap-from-backup.test.ts:
   - an empty folder says nothing about another one
 test/unit/controllers/cluster/loop/auth/token-type.test.ts:
   - members never mix simple tokens and JWT
-test/unit/controllers/operation/usage.test.ts:
-  - only status.usage has names of keys
+test/unit/controllers/operation/names-secret.test.ts:
+  - no status, Event, log line or termination message has a name of a key from the data
+  - the names in a status of 0.4.0 are in the Secret before they leave the status
 test/unit/agent/usage/report.test.ts:
   - a report fits into one log line, whatever the names are
 test/contract/usage/usage.test.ts:

@@ -651,7 +651,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -671,7 +671,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -691,7 +691,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -711,7 +711,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -731,7 +731,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -780,7 +780,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -800,7 +800,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -820,7 +820,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -840,7 +840,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -860,7 +860,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -1036,7 +1036,7 @@ spec:
                         required:
                           - name
                 usage:
-                  description: "For the type AnalyzeUsage: the result. It has no values."
+                  description: "For the type AnalyzeUsage: the result. It has no values. In the status, its lists are empty: the Secret that status.message names has the whole report, in usage.json."
                   type: object
                   properties:
                     revision:

@@ -75,7 +75,7 @@ rules:
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, create, patch, delete]
-  # Certificates of clusters with TLS, their CAs, and passwords of users. The operator reads only Secrets that a spec names, or that it has created.
+  # Certificates of clusters with TLS, their CAs, passwords of users, and the names of keys that an operation has found. The operator reads only Secrets that a spec names, or that it has created.
   - apiGroups: ['']
     resources: [secrets]
     verbs: [get, create, patch, delete]

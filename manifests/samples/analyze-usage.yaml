@@ -1,4 +1,5 @@
-# Finds out what fills the database of the cluster "etcd". The result is in status.usage, and has names of keys.
+# Finds out what fills the database of the cluster "etcd". status.usage has the totals.
+# The Secret that status.message names has the whole report, with names of keys.
 apiVersion: etcdoperator.dev/v1alpha1
 kind: EtcdOperation
 metadata:

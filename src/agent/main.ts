@@ -20,6 +20,8 @@ import { sleepBlocking } from './history/follow/watch-batching.ts';
 import { Recorder, defaultRecorderIntervals, defaultUploadQueueBytes } from './history/record/recorder.ts';
 import { reopeningStore } from './history/record/reopening.ts';
 import { tuneAgentHeap } from './heap.ts';
+import { answerWithHiddenNames, usageLineOf } from './hide-names.ts';
+import { namesFolder } from './protocol/encrypted-result.ts';
 import { HistoryCatalog } from './history/catalog.ts';
 import { inventoryOf } from './history/inventory.ts';
 import { readClientIdentity } from './identity.ts';
@@ -74,11 +76,9 @@ async function runTask(task: AgentTask, stopping: AbortSignal): Promise<AgentAns
   if (task.kind === 'Save') return saveCloneSnapshot(task, { ...waiting, host, progress: logLine });
   if (task.kind === 'FetchBase')
     return fetchBaseFromFeeder(task, { ...waiting, progress: logLine, keyFolder: join(root, feederFolders.key) });
-  if (task.kind === 'Usage')
-    return logResult({
-      usage: await usageOfMember(task, { ...waiting, progress: logLine, identity: readMemberIdentity }),
-    });
-  return runStoreTask(task, waiting);
+  if (task.kind !== 'Usage') return runStoreTask(task, waiting);
+  const report = await usageOfMember(task, { ...waiting, progress: logLine, identity: readMemberIdentity });
+  return logResult(usageLineOf(report, join(root, namesFolder)));
 }
 
 /** Opens the backup store, and dispatches a one-off task that needs it. */
@@ -150,7 +150,7 @@ const logLine = (
 
 /** Writes the task's result to the Pod's termination message, and exits. */
 function exitWithAnswer(answer: AgentAnswer, task?: AgentTask): never {
-  writeFileSync(answerFile, JSON.stringify(answer));
+  writeFileSync(answerFile, JSON.stringify(answerWithHiddenNames(answer, join(root, namesFolder))));
   // If an earlier Pod has restored the data, the next container must not do it again.
   const isLast = answer.ok && answer.isRestored === true && task?.kind !== 'Finish';
   // Connections that are still open would keep the process.

@@ -652,7 +652,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -672,7 +672,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -692,7 +692,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -712,7 +712,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -732,7 +732,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -781,7 +781,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -801,7 +801,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -821,7 +821,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -841,7 +841,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -861,7 +861,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -1037,7 +1037,7 @@ spec:
                         required:
                           - name
                 usage:
-                  description: "For the type AnalyzeUsage: the result. It has no values."
+                  description: "For the type AnalyzeUsage: the result. It has no values. In the status, its lists are empty: the Secret that status.message names has the whole report, in usage.json."
                   type: object
                   properties:
                     revision:

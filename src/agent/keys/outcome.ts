@@ -35,9 +35,9 @@ export function decideKey({ now, isTouched, hasLeaseEnded }: KeyFacts, overwrite
 
 /**
  * How many key names the result of a key restore lists for each outcome. The answer of an agent has 4,096 bytes for
- * five groups.
+ * five groups, and encryption adds a third to names that do not compress.
  */
-const nameListLimits = { names: 20, bytes: 600 };
+const nameListLimits = { names: 20, bytes: 600, bytesOfAllGroups: 1_800 };
 
 /** Counts the keys of a key restore by outcome, and keeps a few names of each group for the status. */
 export class OutcomeTally {
@@ -49,6 +49,7 @@ export class OutcomeTally {
     tooLarge: { count: 0, names: new Array<string>() },
   };
   #unchanged = 0;
+  #nameBytes = 0;
 
   add(key: Uint8Array, outcome: KeyOutcome): void {
     if (outcome === 'unchanged') this.#unchanged += 1;
@@ -58,8 +59,13 @@ export class OutcomeTally {
   #addToGroup(key: Uint8Array, group: KeyRestoreOutcome['missing']): void {
     group.count += 1;
     if (group.count > nameListLimits.names) return;
-    const names = [...group.names, printableKeyName(key)];
-    if (Buffer.byteLength(JSON.stringify(names)) <= nameListLimits.bytes) group.names = names;
+    const name = printableKeyName(key);
+    const names = [...group.names, name];
+    const nameBytes = this.#nameBytes + Buffer.byteLength(JSON.stringify(name));
+    if (Buffer.byteLength(JSON.stringify(names)) > nameListLimits.bytes || nameBytes > nameListLimits.bytesOfAllGroups)
+      return;
+    group.names = names;
+    this.#nameBytes = nameBytes;
   }
 
   get counts(): Omit<KeyRestoreOutcome, 'comparedRevision' | 'added'> {

@@ -91,11 +91,14 @@ export interface UsageTask extends Pick<SnapshotTask, 'member'> {
 
 /** The last log line of the task Usage. The report is too large for a termination message. */
 export interface UsageLine {
+  /** Without the names of keys. */
   readonly usage: UsageReport;
+  /** The whole report: see encrypted-result.ts. */
+  readonly encrypted?: string;
 }
 
-/** The most JSON in that report. The operator reads 16 KiB of a log, and container runtimes split longer lines. */
-export const maxUsageReportBytes = 16_000;
+/** The most that the encrypted report takes. The operator reads 16 KiB of a log, and runtimes split longer lines. */
+export const maxUsageReportBytes = 15_000;
 
 /** The agent's task to delete the data and the manifest of a snapshot from the store. */
 export interface DeletionTask {
@@ -252,6 +255,8 @@ export type AgentAnswer =
       readonly reached?: RestoredPoint;
       readonly measured?: CheckResult;
       readonly outcome?: KeyRestoreOutcome;
+      /** The outcome with its names of keys, which the termination message lacks: see encrypted-result.ts. */
+      readonly encrypted?: string;
       readonly changes?: KeyChangesStatus;
       /**
        * The member has its data. Fetch also answers this if an earlier Pod has done all: it then ends with exit code 1,

@@ -6,6 +6,7 @@ import type { RankedName, UsageReport } from '../../crd/schema/usage.ts';
 import { rangeOfBytePrefix, type AuthEntry, type AuthKeyRange } from '../../etcd/auth.ts';
 import { doRangesOverlap } from '../../etcd/ranges.ts';
 import { printableKeyName } from '../keys/outcome.ts';
+import { encryptedLengthOf } from '../protocol/encrypted-result.ts';
 import type { Analysis } from './analyze.ts';
 import type { KeyAmounts, KeyCounts } from './count-keys.ts';
 import { rankingLength, type HeavyHitters, type Ranking } from './rankings.ts';
@@ -53,11 +54,11 @@ export function buildUsageReport({ totals, counts, auth }: Analysis, rows: numbe
   };
 }
 
-/** Builds the report with as many rows as fit into `maxBytes` of JSON. */
+/** Builds the report with as many rows as fit into `maxBytes`, once it is encrypted. */
 export function fitUsageReport(analysis: Analysis, maxBytes: number, sample: WriteSample): UsageReport {
   for (let rows = 150; ; rows = Math.floor(rows * 0.9)) {
     const report = buildUsageReport(analysis, rows, sample);
-    if (rows === 0 || Buffer.byteLength(JSON.stringify(report)) <= maxBytes) return report;
+    if (rows === 0 || encryptedLengthOf(report) <= maxBytes) return report;
   }
 }
 

@@ -17,11 +17,11 @@ import { inProgress, type OperationProgress } from './progress.ts';
 /** The containers of an operation's Pod that run one after another: only the agent. */
 const steps = [agentContainer];
 
-/** The metadata of an agent Pod that the operation owns. `app`: for `app.kubernetes.io/name`. */
-export function operationPodMetadata({ metadata }: EtcdOperation, pod: string, app: string): ObjectMeta {
+/** The metadata of an object that the operation owns. `app`: for `app.kubernetes.io/name`. */
+export function ownedByOperation({ metadata }: EtcdOperation, object: string, app: string): ObjectMeta {
   const { namespace = '', name = '', uid = '' } = metadata ?? {};
   return {
-    name: pod,
+    name: object,
     namespace,
     labels: { [labels.name]: app, [labels.operation]: name },
     ownerReferences: [{ apiVersion, kind: etcdOperations.kind, name, uid, controller: true }],

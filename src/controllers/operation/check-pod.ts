@@ -10,7 +10,7 @@ import type { Raw } from '../../kube/objects.ts';
 import { agentContainerOf, type AgentProgram } from '../agent-pod/container.ts';
 import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/member.ts';
 import { buildAgentPod, podVariantsOf, withRequests, type PodVariants } from '../agent-pod/pod.ts';
-import { operationPodMetadata } from './agent.ts';
+import { ownedByOperation } from './agent.ts';
 
 /** The agent's task for a CheckPerformance: the voters, and the write load. */
 export function checkTask({ metadata, spec }: EtcdOperation, cluster: EtcdCluster): CheckTask {
@@ -34,7 +34,7 @@ export function checkTask({ metadata, spec }: EtcdOperation, cluster: EtcdCluste
 /** Builds the variants of the Pod that generates the load of a CheckPerformance. */
 export function checkPods(operation: EtcdOperation, cluster: EtcdCluster, program: AgentProgram): PodVariants {
   const { name = '', uid = '' } = operation.metadata ?? {};
-  const metadata = operationPodMetadata(operation, checkAgentName({ operation: name, uid }), 'etcd-check');
+  const metadata = ownedByOperation(operation, checkAgentName({ operation: name, uid }), 'etcd-check');
   const { spec } = cluster;
   const task = checkTask(operation, cluster);
   const mounted = operatorCredentialMounts(cluster);

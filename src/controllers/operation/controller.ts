@@ -16,6 +16,7 @@ import { startController, type ControllerDefinition } from '../runtime/generic-c
 import { clockOf, type ControllerOptions } from '../runtime/options.ts';
 import { writeAnnotation, type GuardedWriter } from '../runtime/status.ts';
 import { agentNotStarted } from './agent.ts';
+import { prepareNamesSecret, saveFoundNames, saveStoredNames } from './names-secret.ts';
 import { observeOperation, type OperationSources } from './observe.ts';
 import type { ObservedOperation } from './observed.ts';
 import { planOperation, type OperationPlan } from './plan.ts';
@@ -33,6 +34,7 @@ export const operationController: ControllerDefinition<
   kind: etcdOperations,
   observe: observeOperation,
   plan: (o) => keepPodRefusal(o, planOperation(o)),
+  beforeReport: saveNames,
   report: reportOperation,
   event: operationEvent,
   act: actOnOperation,
@@ -75,6 +77,17 @@ function keepPodRefusal({ operation: { status } }: ObservedOperation, plan: Oper
     : plan;
 }
 
+/** Puts the names of keys into the operation's Secret. Nothing else has them once the status is written. */
+async function saveNames(
+  writer: GuardedWriter,
+  { operation }: ObservedOperation,
+  plan: OperationPlan,
+): Promise<OperationPlan> {
+  if (operation.metadata?.deletionTimestamp !== undefined) return plan;
+  await saveStoredNames(writer, operation);
+  return 'reason' in plan ? saveFoundNames(writer, operation, plan) : plan;
+}
+
 /** The Kubernetes Event for an EtcdOperation's progress: a Warning if it is stalled, refused or failed. */
 function operationEvent(plan: OperationPlan): EventContent | undefined {
   if (!('reason' in plan)) return undefined;
@@ -100,6 +113,7 @@ async function actOnOperation(
     mayWrite(namespace);
     await writeAnnotation(kube, etcdOperations, operation, note);
   }
+  if ('starts' in plan) await prepareNamesSecret({ kube, mayWrite }, operation);
   if ('reason' in plan) await actOnAgents({ kube, mayWrite }, namespace, plan);
 }
 

@@ -1,4 +1,4 @@
-// The status messages for the result of RestoreKeys and ListChanges. The lists are in their own fields of the status.
+// The status messages for the result of RestoreKeys and ListChanges. They name no key of the data.
 // Pure.
 import type { KeyChangesStatus, KeyRestoreOutcome, RestoreKeys } from '../../crd/schema/keys.ts';
 import { openPrefixWarning } from '../../crd/helpers/open-prefix.ts';
@@ -9,7 +9,7 @@ import { openPrefixWarning } from '../../crd/helpers/open-prefix.ts';
  */
 export function formatRestoreKeysOutcome(asked: RestoreKeys, outcome: KeyRestoreOutcome): string {
   const { missing, changed, leaseEnded, writtenSince, tooLarge, unchanged, added, warning } = outcome;
-  const [verb, field] = asked.dryRun === true ? ['would come', 'preview'] : ['came', 'restored'];
+  const verb = asked.dryRun === true ? 'would come' : 'came';
   const overwrites = asked.overwrite === true;
   const others: readonly (readonly [number, string])[] = [
     [changed.count, overwrites ? 'set back' : 'left with another value'],
@@ -23,7 +23,6 @@ export function formatRestoreKeysOutcome(asked: RestoreKeys, outcome: KeyRestore
   return [
     `${String(missing.count)} missing ${missing.count === 1 ? 'key' : 'keys'} ${verb} back.`,
     counts.length === 0 ? undefined : `Other keys: ${counts.join(', ')}.`,
-    `status.${field} has names.`,
     warning,
     openPrefixWarning(asked.prefix),
   ]

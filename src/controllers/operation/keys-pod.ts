@@ -14,7 +14,8 @@ import { wholeQuantity } from '../../values/quantity.ts';
 import { agentContainerOf, storeMountsOf, secretMount, type AgentProgram } from '../agent-pod/container.ts';
 import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/member.ts';
 import { buildAgentPod, podVariantsOf, withRoomForSnapshot, type PodVariants } from '../agent-pod/pod.ts';
-import { operationPodMetadata, scratchVolume } from './agent.ts';
+import { ownedByOperation, scratchVolume } from './agent.ts';
+import { namesSecretMounts } from './names-secret.ts';
 
 /**
  * The revision of a RestoreKeys' preview: keys that were written after it stay as they are. Undefined while the
@@ -109,7 +110,7 @@ export function keysPods(input: KeysPodInput): PodVariants {
   const { operation, cluster, program, earlier } = input;
   const { name = '', uid = '' } = operation.metadata ?? {};
   const metadata = {
-    ...operationPodMetadata(
+    ...ownedByOperation(
       operation,
       `${name}-${hash([uid, keysPhaseOf(operation), earlier.toSorted()]).slice(0, 8)}`,
       'etcd-keys',
@@ -142,6 +143,7 @@ function keysPodSpec({ operation, cluster, program, task }: KeysPodInput): Raw<V
     ...storeMountsOf(task.destination),
     ...secretMount('identities', decryptionSecretOf(operation), identitiesFolder),
     ...(task.kind === 'RestoreKeys' ? [scratchVolume, ...operatorCredentialMounts(cluster)] : []),
+    ...namesSecretMounts(operation),
   ];
   const mounts = mounted.map(({ mount }) => mount);
   return {

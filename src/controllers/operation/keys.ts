@@ -88,18 +88,23 @@ const withoutHistory = (o: ObservedOperation): OperationProgress =>
  */
 function progressFromAnswer(
   { operation }: ObservedOperation,
-  { outcome, changes }: AgentAnswer & { ok: true },
+  { outcome, encrypted, changes }: AgentAnswer & { ok: true },
 ): OperationProgress {
   const { restoreKeys } = operation.spec;
   const done = { kind: 'succeeded', reason: 'Succeeded' } as const;
   if (restoreKeys === undefined || outcome === undefined)
     return { ...done, message: formatKeyChanges(changes), found: changes === undefined ? {} : { changes } };
   if (keysPhaseOf(operation) === 'write')
-    return { ...done, message: formatRestoreKeysOutcome(restoreKeys, outcome), found: { restored: outcome } };
+    return {
+      ...done,
+      message: formatRestoreKeysOutcome(restoreKeys, outcome),
+      found: { restored: outcome },
+      encrypted,
+    };
   const found = { preview: outcome };
   return restoreKeys.dryRun === true
-    ? { ...done, message: formatRestoreKeysOutcome(restoreKeys, outcome), found }
-    : { ...restoringProgress, found };
+    ? { ...done, message: formatRestoreKeysOutcome(restoreKeys, outcome), found, encrypted }
+    : { ...restoringProgress, found, encrypted };
 }
 
 /** The progress of a RestoreKeys or ListChanges operation while its agent only reads the continuous backup. */

@@ -17,8 +17,10 @@ export interface OperationProgress {
   readonly message: string;
   /** How far the current step is. */
   readonly measured?: ProgressStatus | undefined;
-  /** What an agent has found. The status keeps it. */
+  /** What an agent has found. The status keeps it, without the names of keys. */
   readonly found?: Pick<EtcdOperationStatus, 'preview' | 'restored' | 'changes' | 'check' | 'usage'>;
+  /** The same with the names, as the agent has encrypted it. */
+  readonly encrypted?: string | undefined;
   /** The agent that the operator creates. */
   readonly starts?: PodVariants;
   /** The agents that the operator deletes. */

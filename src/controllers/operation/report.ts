@@ -3,6 +3,7 @@
 import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
 import { healthConditions, pendingHealthOf, stallOf, timeReconcilingMs, type Health } from '../../crd/health.ts';
 import { isRecreatedFromGit } from '../../crd/helpers/gitops.ts';
+import { statusWithoutNames } from '../../crd/helpers/key-names.ts';
 import type { EtcdOperationStatus, OperationResult, OperationType } from '../../crd/schema/etcdoperation.ts';
 import type { Condition } from '../../crd/schema/status.ts';
 import { truncate } from '../../values/sentence.ts';
@@ -15,7 +16,8 @@ import type { OperationProgress } from './progress.ts';
 
 /** Computes the status of an EtcdOperation from an observation and its plan. */
 export function reportOperation(o: ObservedOperation, plan: OperationPlan): EtcdOperationStatus {
-  const status = plan.kind === 'over' || plan.kind === 'delete' ? withObservedGeneration(o) : progressStatus(o, plan);
+  const isOver = plan.kind === 'over' || plan.kind === 'delete';
+  const status = statusWithoutNames(isOver ? withObservedGeneration(o) : progressStatus(o, plan));
   const others = status.conditions?.filter(({ type }) => type !== 'TTLIgnored');
   return others === undefined ? status : { ...status, conditions: [...others, ...ttlNotices(o)] };
 }

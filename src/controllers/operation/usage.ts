@@ -21,11 +21,12 @@ import {
   formatMissingAnswer,
   isNotBeingDeleted,
   operationAgentAnswerOf,
-  operationPodMetadata,
+  ownedByOperation,
   progressIfAgentStuck,
   scratchVolume,
   withMeasurement,
 } from './agent.ts';
+import { namesSecretMounts } from './names-secret.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, waitingProgress, type OperationProgress } from './progress.ts';
 import { whyClusterUnavailable } from './refusals.ts';
@@ -78,11 +79,17 @@ function progressAfterSuccess(o: ObservedOperation, { status }: EtcdCluster, pod
   }
   const quotaBytes = wholeQuantity(status?.quota ?? '');
   const usage = { ...line.usage, ...(quotaBytes === undefined ? {} : { quotaBytes }) };
-  return { kind: 'succeeded', reason: 'Succeeded', message: formatTotals(usage), found: { usage } };
+  return {
+    kind: 'succeeded',
+    reason: 'Succeeded',
+    message: formatTotals(usage),
+    found: { usage },
+    encrypted: line.encrypted,
+  };
 }
 
 const formatTotals = ({ fileBytes, liveBytes, oldBytes, freeBytes }: UsageReport): string =>
-  `The database has ${describeBytes(fileBytes)}: ${describeBytes(liveBytes)} of live data, ${describeBytes(oldBytes)} of old revisions and ${describeBytes(freeBytes)} of free space. status.usage has the report.`;
+  `The database has ${describeBytes(fileBytes)}: ${describeBytes(liveBytes)} of live data, ${describeBytes(oldBytes)} of old revisions and ${describeBytes(freeBytes)} of free space.`;
 
 const analyzing = inProgress(
   'AnalyzingUsage',
@@ -123,9 +130,9 @@ function usagePods(o: ObservedOperation, cluster: EtcdCluster, program: AgentPro
   const { operation, agents = [] } = o;
   const { name = '', uid } = operation.metadata ?? {};
   const earlier = agents.map(({ metadata }) => metadata?.name ?? '').sort();
-  const metadata = operationPodMetadata(operation, `${name}-${hash([uid, earlier]).slice(0, 8)}`, snapshotAppName);
+  const metadata = ownedByOperation(operation, `${name}-${hash([uid, earlier]).slice(0, 8)}`, snapshotAppName);
   const { spec, status } = cluster;
-  const mounted = [scratchVolume, ...operatorCredentialMounts(cluster)];
+  const mounted = [scratchVolume, ...operatorCredentialMounts(cluster), ...namesSecretMounts(operation)];
   const mounts = mounted.map(({ mount }) => mount);
   const work = {
     volumes: mounted.map(({ volume }) => volume),

@@ -53,6 +53,11 @@ export interface ControllerDefinition<K extends Subject, O extends Record<K, Wit
   readonly onObserved?: (key: string, o: O | undefined) => void;
   /** Decides what to do. Pure. */
   readonly plan: (o: O) => P;
+  /**
+   * Saves what the new status would lose, and resolves to the plan with the result. Only for writes that do no harm if
+   * two operators make them.
+   */
+  readonly beforeReport?: (writer: GuardedWriter, o: O, plan: P) => Promise<P>;
   /** The status. Pure. */
   readonly report: (o: O, plan: P) => O[K]['status'];
   /** The Event and the line in the log, when the status or the reason of a condition has changed. */
@@ -145,7 +150,13 @@ export async function runReconcile<K extends Subject, O extends Record<K, WithCo
   controller.onObserved?.(key, o);
   if (o === undefined) return;
   try {
-    const plan = await reportAndAct(controller, ports, o, controller.plan(o));
+    const decided = controller.plan(o);
+    const plan = await reportAndAct(
+      controller,
+      ports,
+      o,
+      (await controller.beforeReport?.(ports, o, decided)) ?? decided,
+    );
     const ms = controller.nextPassMs(o, plan);
     if (ms !== undefined) ports.later(key, ms);
   } catch (error) {

@@ -75,7 +75,7 @@ const keyGroupSchema = (description: string) =>
   object(description, {
     count: int64Schema('Number of keys.'),
     names: list(
-      'The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.',
+      'Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle.',
       text('Name of a key.', { maxLength: 1024 }),
       20,
     ),

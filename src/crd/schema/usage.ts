@@ -44,33 +44,36 @@ const rankedSchema = object('A key or a prefix.', { ...nameFields, amount: count
 const ranking = (description: string) => list(description, rankedSchema, 10);
 
 /** The schema of an EtcdOperation's `status.usage`. */
-export const usageReportSchema = object('For the type AnalyzeUsage: the result. It has no values.', {
-  revision: count('The last revision in the database.'),
-  fileBytes: count('Size of the database file.'),
-  quotaBytes: Type.Optional(count('The quota for that size, rounded as in status.quota of the EtcdCluster.')),
-  hasNoSpaceAlarm: flag('The alarm NOSPACE is raised, so etcd refuses writes.'),
-  ...amountFields,
-  freeBytes: count('Bytes of free pages.'),
-  overheadBytes: count('The rest of the file: metadata, partly filled pages, leases and users.'),
-  leases: count('Number of leases.'),
-  longestLeaseSeconds: Type.Optional(count('The longest TTL with which one of them was granted.')),
-  prefixes: list('The largest prefixes as a tree: each is followed by those below it.', prefixSchema, 200),
-  omittedPrefixes: count('At least so many smaller prefixes are not listed.'),
-  largestKeys: ranking('Live keys by their bytes.'),
-  rewrittenKeys: ranking('Live keys by their writes since they were created.'),
-  oldKeys: ranking('Keys by the bytes of their old revisions.'),
-  sample: Type.Optional(
-    object('The puts and deletes during a short time.', {
-      seconds: integer('Length of the sample.'),
-      writes: count('Number of puts and deletes.'),
-      prefixes: ranking('Prefixes by their writes.'),
-      keys: ranking('Keys by their writes.'),
-    }),
-  ),
-  isApproximate: flag(
-    'There were too many names to count each. Small prefixes can be missing, and amounts in oldKeys and in the lists of sample can be too low.',
-  ),
-});
+export const usageReportSchema = object(
+  'For the type AnalyzeUsage: the result. It has no values. In the status, its lists are empty: the Secret that status.message names has the whole report, in usage.json.',
+  {
+    revision: count('The last revision in the database.'),
+    fileBytes: count('Size of the database file.'),
+    quotaBytes: Type.Optional(count('The quota for that size, rounded as in status.quota of the EtcdCluster.')),
+    hasNoSpaceAlarm: flag('The alarm NOSPACE is raised, so etcd refuses writes.'),
+    ...amountFields,
+    freeBytes: count('Bytes of free pages.'),
+    overheadBytes: count('The rest of the file: metadata, partly filled pages, leases and users.'),
+    leases: count('Number of leases.'),
+    longestLeaseSeconds: Type.Optional(count('The longest TTL with which one of them was granted.')),
+    prefixes: list('The largest prefixes as a tree: each is followed by those below it.', prefixSchema, 200),
+    omittedPrefixes: count('At least so many smaller prefixes are not listed.'),
+    largestKeys: ranking('Live keys by their bytes.'),
+    rewrittenKeys: ranking('Live keys by their writes since they were created.'),
+    oldKeys: ranking('Keys by the bytes of their old revisions.'),
+    sample: Type.Optional(
+      object('The puts and deletes during a short time.', {
+        seconds: integer('Length of the sample.'),
+        writes: count('Number of puts and deletes.'),
+        prefixes: ranking('Prefixes by their writes.'),
+        keys: ranking('Keys by their writes.'),
+      }),
+    ),
+    isApproximate: flag(
+      'There were too many names to count each. Small prefixes can be missing, and amounts in oldKeys and in the lists of sample can be too low.',
+    ),
+  },
+);
 
 /** Which keys a usage report lists. */
 export type UsageScope = Static<typeof usageSchema>;

@@ -15,7 +15,7 @@ import {
   type ParsedRecoveryTarget,
 } from '../recovery-target.ts';
 import { askYesOrNo } from '../terminal.ts';
-import { runOperation } from './follow.ts';
+import { resultWithNames, runOperation } from './follow.ts';
 import { requireDecryption, restoreTargetFields } from './restore-at.ts';
 import type { OperationRequest } from './tasks.ts';
 
@@ -26,11 +26,11 @@ export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key
   const { target: _, ...until } = restoreTargetFields(parseRecoveryTarget(String(at), clock));
   const decryption = requireDecryption(call, cluster);
   const listChanges = { key: requireNonEmpty('key', key), ...until, ...decryption };
-  const changes = await runKeysOperation(
+  const changes = await runOperation(
     call,
     cluster,
-    { type: 'ListChanges', ignoreWindow: false, listChanges },
-    'changes',
+    { type: 'ListChanges', ignoreWindow: false, listChanges, ttlAfterFinished: reading.ttlAfterFinished },
+    { generateName: reading.generateName, resultOf: (status) => status.changes },
   );
   const secret =
     decryption.decryptionSecret === undefined ? '' : ` --decryption-secret=${shellQuote(decryption.decryptionSecret)}`;
@@ -115,22 +115,22 @@ async function confirmWrite({ options }: Invocation, writes: number, cluster: Et
   return askYesOrNo(`Write ${String(writes)} ${writes === 1 ? 'key' : 'keys'} into ${clusterDisplayKey(cluster)}?`);
 }
 
-/**
- * Creates an EtcdOperation that previews or restores keys, or lists a key's changes, and resolves to this field of its
- * status.
- */
-function runKeysOperation<F extends 'preview' | 'restored' | 'changes'>(
+/** The EtcdOperations that only read are deleted soon. */
+const reading = { generateName: 'read-keys-', ttlAfterFinished: '10m' };
+const writing = { generateName: 'restore-keys-', ttlAfterFinished: '7d', workName: 'The restore' };
+
+/** Creates an EtcdOperation that previews or restores keys, and resolves to its outcome. */
+function runKeysOperation(
   call: Invocation,
   cluster: EtcdCluster,
   task: OperationRequest,
-  field: F,
+  field: 'preview' | 'restored',
 ) {
-  const [generateName, ttlAfterFinished, workName] =
-    field === 'restored' ? ['restore-keys-', '7d', 'The restore'] : ['read-keys-', '10m'];
+  const { ttlAfterFinished, ...names } = field === 'restored' ? writing : reading;
   return runOperation(
     call,
     cluster,
     { ...task, ttlAfterFinished },
-    { generateName, workName, resultOf: (status) => status[field] },
+    { ...names, resultOf: (status, operation) => resultWithNames(call, operation, status, field) },
   );
 }

@@ -11,7 +11,7 @@ import { clusterDisplayKey, namedOrOnlyCluster, type Command, type Invocation } 
 import { CliError } from '../kubectl.ts';
 import { usageScreen } from '../usage/screen.ts';
 import { verdictOf, type UsageResult } from '../usage/verdict.ts';
-import { runOperation } from './follow.ts';
+import { resultWithNames, runOperation } from './follow.ts';
 
 /** `kubectl etcdc usage`. Only the report goes to standard output. */
 export const usageCommand: Command = {
@@ -69,7 +69,14 @@ async function analyzeCluster(call: Invocation, usage: UsageScope): Promise<Usag
     { ...call, say: call.warn },
     cluster,
     { type: 'AnalyzeUsage', ignoreWindow: false, usage, ttlAfterFinished: '10m' },
-    { generateName: 'usage-', resultOf: (status) => status.usage },
+    {
+      generateName: 'usage-',
+      resultOf: async (status, operation) => {
+        const whole = await resultWithNames(call, operation, status, 'usage');
+        // Only the status has the quota.
+        return whole && { ...status.usage, ...whole };
+      },
+    },
   );
   return { title: clusterDisplayKey(cluster), report, cluster };
 }

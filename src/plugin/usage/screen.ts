@@ -20,7 +20,7 @@ export function usageScreen(result: UsageResult, { depth }: UsageScope): string 
   return printableParagraphs([
     [`${title}  ${size}`, `  ${parts.join(', ')}`],
     [...labelled('WHY', causes.join(' ')), ...labelled('YOU', action)],
-    linesOf(prefixTable(indented)),
+    ...(shown.length === 0 ? [] : [linesOf(prefixTable(indented))]),
     ...rankingTables(report).map(({ head, rows }) => linesOf({ head, rows: rows.slice(0, 3) })),
     wrapText(notesOf(report, shown.length), width),
   ]);

@@ -52,19 +52,22 @@ async function namesHotKey(run: ScenarioRun, tenant: TenantClient): Promise<void
   await named;
 }
 
-async function yieldsToDefragmentation({ api, namespace }: ScenarioRun): Promise<void> {
+async function yieldsToDefragmentation(run: ScenarioRun): Promise<void> {
+  const { api, namespace } = run;
   const create = (name: string, type: string) =>
     api.create(etcdOperations, Object({ metadata: { namespace, name }, spec: { clusterName: 'etcd', type } }));
   const runningAgent = (besides?: string) =>
     until('a new agent to run', async () => {
       const pods = await api.list(podKind, { namespace, labels: `${labels.operation}=yields` });
       const pod = pods.find(({ metadata, status }) => status?.phase === 'Running' && metadata.uid !== besides);
-      return pod === undefined ? { seen: `${pods.length} Pods` } : { is: pod.metadata.uid };
+      return pod === undefined ? { seen: `${pods.length} Pods` } : { is: pod.metadata };
     });
   await create('yields', 'AnalyzeUsage');
   const first = await runningAgent();
   await create('defragment', 'Defragment');
-  await runningAgent(first);
+  const { name: agent } = await runningAgent(first.uid);
+  const log = await run.kubectl(['logs', '--follow', '-n', namespace, agent]);
+  assertInvariant(log.includes('"encrypted"') && !log.includes('/proof'), `the agent has logged ${log}`);
   for (const name of ['defragment', 'yields'])
     await until(`the operation ${name} to succeed`, async () => {
       const { status } = await api.get(etcdOperations, { namespace, name });
@@ -83,8 +86,15 @@ async function namesTenant(run: ScenarioRun, { etcdctl, prefix, namespace }: Ten
   const [, command] = /`kubectl (etcdc usage .*?)`/.exec(action) ?? [];
   assertInvariant(command !== undefined, `the status names no command: ${action}`);
   expectMatch(await expectVerdict(run, command, `${prefix}, where EtcdUser ${namespace}/app`), /NOSPACE/);
-  const visible = await run.kubectl(['get', '-n', run.namespace, 'events,etcdclusters', '-o', 'json']);
-  assertInvariant(!visible.includes('upload-'), 'an Event or the EtcdCluster names a key');
+  const visible = await run.kubectl([
+    'get',
+    '-n',
+    run.namespace,
+    'events,etcdclusters,etcdoperations,configmaps',
+    '-o',
+    'json',
+  ]);
+  assertInvariant(!visible.includes('upload-'), 'an object that the role view reads names a key');
 }
 
 async function namesConfigMaps(run: ScenarioRun): Promise<void> {

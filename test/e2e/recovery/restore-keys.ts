@@ -58,6 +58,8 @@ export const historyPrefix: Scenario = {
     assertInvariant(now === `${value}\ntheirs\ntheirs`, `the keys have the values ${now}`);
     const objects = JSON.stringify(await run.api.list(etcdOperations, { namespace: run.namespace }));
     assertInvariant(!`${listed}${screen}${objects}`.includes(value), 'a screen or a status has a value');
+    says(screen, `${prefix}-shop/c`);
+    assertInvariant(!objects.includes('-shop/c'), 'a status has the name of a key that no spec has');
     await Promise.all([under.verify(1), outside.verify(1)]);
     await restoreLargeValues(run, etcdc);
   },

@@ -11,6 +11,7 @@ import { rfc3339 } from '../../../src/values/time.ts';
 import { agentSource } from '../builders/agents.ts';
 import { historyJustEnabled, type HistoryTestEnv } from './history.ts';
 import { ControllerHarness } from './controller-harness.ts';
+import type { WriteInterceptor } from './loop.ts';
 
 /** Namespace and name of the EtcdOperation under test. */
 export const at = { namespace: 'prod', name: 'back' };
@@ -19,9 +20,9 @@ export const at = { namespace: 'prod', name: 'back' };
 export class Asked extends ControllerHarness {
   readonly env: HistoryTestEnv;
 
-  constructor(env: HistoryTestEnv) {
+  constructor(env: HistoryTestEnv, around?: WriteInterceptor) {
     const sources = { kube: env.kube, agents: agentSource, now: () => env.now };
-    super(env, (ports, key) => runReconcile(operationController, { ...ports, sources }, key));
+    super(env, (ports, key) => runReconcile(operationController, { ...ports, sources }, key), around);
     this.env = env;
   }
 

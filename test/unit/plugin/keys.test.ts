@@ -1,12 +1,15 @@
 // `restore --prefix` and `history --key`: what they ask of the operator, and their screens.
 import { describe, expect, test } from '@jest/globals';
+import { statusWithoutNames } from '../../../src/crd/helpers/key-names.ts';
 import type { EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts';
 import type { KeyChangesStatus } from '../../../src/crd/schema/keys.ts';
 import { historyCommand } from '../../../src/plugin/commands/history.ts';
 import { restoreCliCommand } from '../../../src/plugin/commands/restore.ts';
+import { usageCommand } from '../../../src/plugin/commands/usage.ts';
 import { changesScreen, outcomeScreen } from '../../../src/plugin/keys-screens.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { keyChangesStatus, noKeys, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
+import { tenantsReport } from '../../support/builders/usage.ts';
 import { expectExample } from '../../support/documents/examples.ts';
 
 const done = {
@@ -20,11 +23,19 @@ const done = {
 class WithOperator extends Kubectl {
   readonly asked: EtcdOperationSpec[] = [];
   readonly texts: string[] = [];
+  readonly warnings: string[] = [];
   readonly #status: object;
+  readonly #secret: object | undefined;
 
-  constructor(status: object = done) {
+  /** Without `secret`, the user is not allowed to read that of the operation. */
+  constructor(status: object = done, secret?: object) {
     super([]);
     this.#status = status;
+    this.#secret = secret;
+  }
+
+  override tryRead(args: readonly string[]): Promise<string | undefined> {
+    return args.includes('secret') ? Promise.resolve(JSON.stringify(this.#secret)) : super.tryRead(args);
   }
 
   override read([verb, kind]: readonly string[], { input = '' }: { readonly input?: string } = {}): Promise<string> {
@@ -32,7 +43,7 @@ class WithOperator extends Kubectl {
     const backup = { from: keyChangesStatus.from, until: keyChangesStatus.until };
     const shop = {
       metadata: { ...metadata, name: 'shop' },
-      spec: { backup: { history: { interval: '2s' } } },
+      spec: { etcd: {}, backup: { history: { interval: '2s' } } },
       status: { clusterID: 'cafe', backup },
     };
     if (verb === 'create') this.asked.push(JSON.parse(input).spec);
@@ -45,13 +56,34 @@ class WithOperator extends Kubectl {
       kubectl: this,
       args: words,
       options,
-      warn: () => undefined,
+      warn: (text) => this.warnings.push(text),
       say: (text) => this.texts.push(text),
     });
   }
 }
 
 const usual = { prefix: '/shop/', at: '60' };
+
+describe.each([
+  ['preview', restoreCliCommand, { ...usual, 'dry-run': true }, restoreKeysOutcome, '/shop/cart/1', '1200 keys'],
+  ['usage', usageCommand, {}, tenantsReport, '/billing/', 'live data'],
+] as const)('the names of keys in %s', (field, command, options, whole, name, figure) => {
+  const status = statusWithoutNames({ ...done, [field]: whole });
+
+  test('come from the Secret of the operation', async () => {
+    const data = { [`${field}.json`]: Buffer.from(JSON.stringify(whole)).toString('base64') };
+    const kubectl = new WithOperator(status, { data });
+    await kubectl.run(options, command);
+    expect([kubectl.texts.join(''), kubectl.warnings]).toEqual([expect.stringContaining(name), []]);
+  });
+
+  test('are missing without the Secret, and a warning names it', async () => {
+    const kubectl = new WithOperator(status);
+    await kubectl.run(options, command);
+    expect(kubectl.texts.join('')).toContain(figure);
+    expect(kubectl.warnings).toEqual([expect.stringContaining('Secret keys-x-names-')]);
+  });
+});
 
 test('with --yes, a restore follows the preview, and names its revision', async () => {
   const kubectl = new WithOperator();

@@ -1,5 +1,6 @@
 // The decisions of the agent that brings keys back: which keys are meant, what becomes of each, and what the status
 // learns.
+import { hash } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { KeySelection } from '../../../../src/agent/keys/key-range.ts';
@@ -12,6 +13,8 @@ import {
   type KeyOutcome,
 } from '../../../../src/agent/keys/outcome.ts';
 import { quotaProblem } from '../../../../src/agent/keys/quota-check.ts';
+import { encryptedLengthOf } from '../../../../src/agent/protocol/encrypted-result.ts';
+import { outcomeWithoutNames } from '../../../../src/crd/helpers/key-names.ts';
 
 const other = { hasOldValue: false, isCreatedSincePreview: false };
 const same = { ...other, hasOldValue: true };
@@ -73,7 +76,16 @@ describe('for any bytes', () => {
     await fc.assert(property, { seed: 33, numRuns: 5, plugins: [fc.unbiased()] });
   });
 
-  test('no name has a sign that a terminal obeys, and the answer fits into a termination message', async () => {
+  test('the answer fits into a termination message, also with names that do not compress', () => {
+    const tally = new OutcomeTally();
+    for (const outcome of ['missing', 'changed', 'leaseEnded', 'writtenSince', 'tooLarge'] as const)
+      for (let n = 0; n < 20; n += 1) tally.add(Buffer.from(hash('sha512', `${outcome}${n}`, 'base64url')), outcome);
+    const warning = 'w'.repeat(300);
+    const outcome = { ...tally.counts, comparedRevision: 2 ** 52, added: 2 ** 52, warning };
+    expect(JSON.stringify(outcomeWithoutNames(outcome)).length + encryptedLengthOf(outcome)).toBeLessThan(3_500);
+  });
+
+  test('no name has a sign that a terminal obeys', async () => {
     const fates: readonly KeyOutcome[] = ['missing', 'changed', 'leaseEnded', 'writtenSince', 'tooLarge'];
     for (const maxLength of [2, 30, 2_000]) {
       const property = fc.property(
@@ -83,7 +95,6 @@ describe('for any bytes', () => {
           for (const outcome of fates) for (const key of keys) tally.add(key, outcome);
           expect(tally.counts.missing.count).toBe(keys.length);
           expect(tally.counts.missing.names.join('')).toMatch(/^\P{C}+$/u);
-          expect(Buffer.byteLength(JSON.stringify(tally.counts))).toBeLessThan(3_500);
         },
       );
       await fc.assert(property, { seed: 33, numRuns: 10, plugins: [fc.unbiased()] });

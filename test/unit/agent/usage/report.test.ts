@@ -1,10 +1,13 @@
 // The rows of a usage report: bounded, and with the right users.
+import { hash } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
+import { encryptResult, newEncryptionKey } from '../../../../src/agent/protocol/encrypted-result.ts';
 import { maxUsageReportBytes } from '../../../../src/agent/protocol/task.ts';
 import { KeyNames } from '../../../../src/agent/usage/key-names.ts';
 import { HeavyHitters } from '../../../../src/agent/usage/rankings.ts';
 import { buildUsageReport, fitUsageReport } from '../../../../src/agent/usage/report.ts';
+import { usageWithoutNames } from '../../../../src/crd/helpers/key-names.ts';
 import { rangeOfPrefix } from '../../../../src/etcd/auth.ts';
 import { analysisOf, keysBelow, sampleWith, writerOf } from '../../../support/builders/usage.ts';
 
@@ -45,11 +48,17 @@ test('long keys that differ only in their middle have different short names', ()
 
 test('a report fits into one log line, whatever the names are', () => {
   const long = '\u{10ffff}'.repeat(60);
-  const keys = Array.from({ length: 200 }, (_, n) => ({ key: `${n}${long}/${long}`, bytes: 1_000, version: 2 }));
+  const incompressible = (n: number) => hash('sha512', String(n), 'base64url');
+  const keys = Array.from({ length: 200 }, (_, n) => ({
+    key: `${incompressible(n)}/${incompressible(-n)}`,
+    bytes: 1_000,
+    version: 2,
+  }));
   const auth = [1, 2, 3, 4].flatMap((n) => writerOf(`${n}${long}`, ''));
   const sample = sampleWith(keys.map(({ key }) => [key, 1]));
   const usage = fitUsageReport(analysisOf(keys, auth), maxUsageReportBytes, sample);
-  expect(Buffer.byteLength(JSON.stringify({ usage }))).toBeLessThan(16_384);
+  const line = { usage: usageWithoutNames(usage), encrypted: encryptResult(usage, newEncryptionKey()) };
+  expect(JSON.stringify(line).length).toBeLessThan(16_384);
   expect([usage.keys, usage.prefixes.length - 1 + usage.omittedPrefixes]).toEqual([200, 200]);
 });
 

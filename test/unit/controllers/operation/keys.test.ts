@@ -22,7 +22,7 @@ test('the status has the preview before an agent can write, and no agent follows
   expect(await asked.agentEnds({ ok: true, outcome: { ...restoreKeysOutcome, comparedRevision: 80 } })).toBe(
     'Succeeded Succeeded',
   );
-  expect(await asked.status()).toMatchObject({ preview: restoreKeysOutcome, restored: { comparedRevision: 80 } });
+  expect(await asked.status()).toMatchObject({ preview: { comparedRevision: 70 }, restored: { comparedRevision: 80 } });
   expect((await asked.status())?.message).toMatchSnapshot();
   expect([await asked.agents(), asked.errors]).toEqual([[], []]);
 });

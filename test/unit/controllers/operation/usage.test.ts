@@ -28,14 +28,10 @@ test('an agent reads a follower, under NOSPACE and without a store, and the stat
   expect((await asked.status())?.progress).toMatchObject({ done: 1, total: 4 });
 });
 
-test('only status.usage has names of keys', async () => {
+test('the agent is deleted after its report', async () => {
   const asked = await analyzing();
   await log(asked, { usage: tenantsReport });
   expect(await asked.agentEnds({ ok: true })).toBe('Succeeded Succeeded');
-  const { usage, ...rest } = (await asked.status()) ?? {};
-  expect(usage).toEqual({ ...tenantsReport, quotaBytes: 1.5 * 2 ** 30 });
-  expect(JSON.stringify(asked.events)).toContain('Succeeded');
-  expect(JSON.stringify([rest, asked.events])).not.toMatch(/billing|web/);
   expect([await asked.agents(), asked.errors]).toEqual([[], []]);
 });
 
