@@ -150,6 +150,8 @@ test/unit/controllers/cluster/loop/auth/closed-from-the-start.test.ts:
   - the first members of a new cluster ask for certificates until authentication is on
   - so does the Pod that follows the last one
   - a member in memory is replaced to let clients in, and waits for no window
+test/unit/controllers/cluster/loop/rollout/tracing.test.ts:
+  - a member starts without tracing while the CA of the collector is missing
 test/unit/controllers/cluster/loop/auth/operator-lockout.test.ts:
   - restored data lets the operator in, whatever users it has
   - no Service sends clients without a certificate to a member that asks for one

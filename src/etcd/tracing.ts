@@ -31,6 +31,9 @@ export function tracingVariables(version: string, tracing: Tracing): Readonly<Re
   return toEtcdVariables(translateExtraArguments(version, flags).renamed);
 }
 
+/** Whether `tracingVariables` has this name, for any version. */
+export const isTracingVariable = (name: string): boolean => name.includes('DISTRIBUTED_TRACING');
+
 /**
  * The environment variable with the path of the CA by which etcd verifies the OpenTelemetry collector. etcd has no flag
  * for this TLS.

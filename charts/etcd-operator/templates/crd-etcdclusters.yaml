@@ -878,7 +878,7 @@ spec:
                         caSecret:
                           type: string
                           maxLength: 253
-                          description: "Name of a Secret with the CA of the collector, in ca.crt. Default: no encryption."
+                          description: "Name of a Secret with the CA of the collector, in ca.crt. While it is missing, members start without tracing. Default: no encryption."
                           x-kubernetes-validations:
                             - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                               message: etcd.tracing.caSecret must be the name of a Secret in the same namespace, such as collector-ca

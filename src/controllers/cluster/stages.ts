@@ -69,6 +69,7 @@ import { storageRule } from './rules/storage/storage.rule.ts';
 import { certificatesRule } from './rules/tls/certificates.rule.ts';
 import { peerURLsRule } from './rules/tls/peer-urls.rule.ts';
 import { secretsRule } from './rules/tls/secrets.rule.ts';
+import { tracingRule } from './rules/tls/tracing.rule.ts';
 import { imagesRule } from './rules/versions/images.rule.ts';
 
 /** A named group of rules with common preconditions. */
@@ -288,6 +289,7 @@ export const stages: readonly Stage[] = [
       { rule: preparationRule, needs: ['own leader', 'names', 'valid spec'] },
       { rule: tenantNamespacesRule, needs: [] },
       { rule: grantsRule, needs: ['own leader', 'running members', 'started members', 'own data', 'quorum', 'user'] },
+      { rule: tracingRule, needs: [] },
       { rule: startsRule, needs: ['own data', 'no switch'] },
       { rule: incidentsRule, needs: ['own data', 'no switch'] },
     ],

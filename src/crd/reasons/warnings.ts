@@ -83,7 +83,7 @@ export const warningReasons = {
     'Let neither admission nor `valueFrom` in `pod.env` set `NO_PROXY`. Then restart the members, or delete their Pods if they have no quorum.',
   ),
   TracingWithoutCA: warning(
-    'The Secret in `etcd.tracing.caSecret` is missing, or has no CA. Members that start now try the collector without encryption.',
+    'The Secret in `etcd.tracing.caSecret` is missing, or has no CA. Members that start now send no spans.',
     'Put the CA into `ca.crt` of that Secret, as PEM. Then restart the members.',
   ),
   NetworkPolicyNotApplied: warning(

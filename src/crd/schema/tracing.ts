@@ -27,10 +27,13 @@ export const tracingSchema = object(
       ),
     ),
     caSecret: Type.Optional(
-      text('Name of a Secret with the CA of the collector, in ca.crt. Default: no encryption.', {
-        maxLength: 253,
-        rules: [{ rule: `self.matches('${patterns.secretName}')`, message: messages.tracingSecret }],
-      }),
+      text(
+        'Name of a Secret with the CA of the collector, in ca.crt. While it is missing, members start without tracing. Default: no encryption.',
+        {
+          maxLength: 253,
+          rules: [{ rule: `self.matches('${patterns.secretName}')`, message: messages.tracingSecret }],
+        },
+      ),
     ),
   },
 );

@@ -30,8 +30,8 @@ export function ticketTracingVariables({
 }
 
 /**
- * The volume with the CA of the tracing collector. Optional: traces are not worth a member that cannot start. The
- * status warns of a missing CA.
+ * The volume with the CA of the tracing collector. Optional: traces are not worth a member that cannot start. Without
+ * the CA, its ticket has no tracing, and the status warns.
  */
 export function collectorVolumes({ etcd }: EtcdClusterSpec): readonly MountedVolume[] {
   const secretName = etcd.tracing?.caSecret;

@@ -194,13 +194,13 @@ function describeMissingRevisionJump(o: Observed, version: string): string {
   return `etcd ${version} cannot skip revisions, so clients that watch keys miss changes after a restore. ${recovery}${logins}`;
 }
 
-/** Warns that etcd sends tracing spans unencrypted, because the Secret with the collector's CA is unusable. */
+/** Warns that members start without tracing, because the Secret with the collector's CA is unusable. */
 function tracingWithoutCAWarning(o: Observed): Warning | undefined {
   if (o.collectorCA?.isUsable !== false || !voterVersions(o).some(supportsTracing)) return undefined;
   return {
     reason: 'TracingWithoutCA',
     message:
-      'Members that start now send spans without encryption: the Secret in etcd.tracing.caSecret is missing, or has no certificate as PEM in ca.crt.',
+      'Members that start now send no spans: the Secret in etcd.tracing.caSecret is missing, or has no certificate as PEM in ca.crt.',
     action: 'Correct etcd.tracing.caSecret. Or correct the Secret, and then create an EtcdOperation of type Restart.',
   };
 }

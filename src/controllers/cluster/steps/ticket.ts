@@ -1,5 +1,6 @@
 // Steps on tickets. A ticket is the ConfigMap that the etcd of a member needs to start.
 import { annotations } from '../../../crd/labels.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import {
   hasInitialCorruptCheck,
   toEtcdVariables,
@@ -8,6 +9,7 @@ import {
 } from '../../../etcd/arguments.ts';
 import { ticketKeys, type Ticket } from '../../../etcd/ticket.ts';
 import { skipPeerSANCheckOptions } from '../../../etcd/tls-arguments.ts';
+import { isTracingVariable } from '../../../etcd/tracing.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { maxDefaultSnapshotCount } from '../../../etcd/wal.ts';
 import { configMapKind, type ConfigMap } from '../../../kube/objects.ts';
@@ -76,9 +78,15 @@ export function ticketOptions(o: Observed, m: ObservedMember): TicketOptions {
   const version = latch.version ?? latchedVersion(o) ?? '';
   const ofPeers = notedTLS(latch).peer === 'Off' ? {} : toEtcdVariables(skipPeerSANCheckOptions(version));
   const spec = specForMember(withSpecOf(o, name), m);
-  const tracing = ticketTracingVariables({ cluster: clusterName(o), spec, member: name, version });
+  const tracing = lacksCollectorCA(o, spec)
+    ? {}
+    : ticketTracingVariables({ cluster: clusterName(o), spec, member: name, version });
   return { ...withoutFlagsOfPod(m, variables(spec, version)), ...ofPeers, ...tracing };
 }
+
+/** Without the file of the CA, etcd would send its spans in plain text. */
+const lacksCollectorCA = ({ collectorCA }: Observed, { etcd: { tracing } }: EtcdClusterSpec): boolean =>
+  tracing?.caSecret !== undefined && !(collectorCA?.name === tracing.caSecret && collectorCA.isUsable);
 
 /**
  * etcd does not start with a variable for a flag that it also gets as an argument. A Pod keeps its arguments after the
@@ -129,6 +137,14 @@ export const disableBootCheck = (o: Observed, m: ObservedMember): TicketStep[] =
   m.ticket?.voided === true && hasInitialCorruptCheck(m.ticket.data)
     ? [writeTicket(m, voidedTicketOf(o, m, withoutInitialCorruptCheck(ticketOptions(o, m))))]
     : [];
+
+/** The step that takes tracing out of the ticket, for the next restart by the kubelet. None if it is out. */
+export function disableTracing(o: Observed, m: ObservedMember): TicketStep[] {
+  const { data = {} } = m.ticket ?? {};
+  if (!Object.keys(data).some(isTracingVariable)) return [];
+  const options = Object.fromEntries(Object.entries(data).filter(([name]) => !isTracingVariable(name)));
+  return [writeTicket(m, ticketWithOptions({ cluster: clusterName(o), member: m.name, options }, data))];
+}
 
 /**
  * The step that updates the ticket to the settings of the spec, before a container starts. None if the ticket is

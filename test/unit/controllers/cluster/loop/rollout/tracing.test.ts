@@ -81,3 +81,21 @@ test('members start without the CA of the collector, and the status warns until 
   await env.others.patch(secretKind, metadata, { metadata: {}, data: { 'ca.crt': pem } });
   expect(await warnings()).toEqual([]);
 });
+
+test('members trace only with the CA of the collector, and none restarts when it is lost', async () => {
+  const env = await traced('3.6.16', { caSecret: 'ca' });
+  const tracingMembers = async () => (await ticketsOf(env)).filter((data) => 'ETCD_ENABLE_DISTRIBUTED_TRACING' in data);
+  expect(await tracingMembers()).toEqual([]);
+  const metadata = { ...at, name: 'ca' };
+  await env.others.create(secretKind, { metadata, data: { 'ca.crt': Buffer.from(rootCA.pem).toString('base64') } });
+  await edited(env, { etcd: { tracing: { samplingRatePerMillion: 6 } } });
+  expect(await tracingMembers()).toHaveLength(3);
+  const [pods, tickets] = [await uidsOf(env, podKind), await ticketsOf(env)];
+  env.others.remove(secretKind, metadata);
+  await new TestOperator(env).pass();
+  const withoutTracing = (data: object) =>
+    Object.fromEntries(Object.entries(data).filter(([name]) => !name.includes('TRACING')));
+  expect(await ticketsOf(env)).toEqual(tickets.map(withoutTracing));
+  await untilSettled(env, new TestOperator(env));
+  expect(await uidsOf(env, podKind)).toEqual(pods);
+});
