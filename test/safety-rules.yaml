@@ -1212,6 +1212,8 @@ test/unit/controllers/operation/loop-restricted.test.ts:
   - no restore in place reads from a store that the cluster forbids
 test/unit/controllers/cluster/rules/network/addresses.report.test.ts:
   - agents reach each member at its own address, whatever it advertises
+  - by default, a member advertises an address that outlasts it
+  - no member restarts to advertise the Service beside its name
 test/unit/controllers/certificates/deadlines.test.ts:
   - members accept old client certificates until the hold ends
 test/unit/agent/replay/from-backup.test.ts:

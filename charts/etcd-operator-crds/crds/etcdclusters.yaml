@@ -2231,7 +2231,7 @@ spec:
                       enum:
                         - Members
                         - Service
-                      description: "What members advertise as their client URL. Members: each its own name, which ends with the member. Service: this Service, for clients that discover members, such as Vault and Patroni. The scheme is https if tls.client.mode is Require. Default: Members."
+                      description: "Limits the client URLs that members advertise, for clients that discover members, such as Vault and Patroni. Members: only the name of each member, which ends with the member. Service: only this Service. The scheme is https if the members require it. A change between Members and the default waits for the next Pod of each member. Default: both."
                     advertiseURLs:
                       type: array
                       maxItems: 8

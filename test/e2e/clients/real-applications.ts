@@ -2,12 +2,13 @@
 // three members changes.
 import { tlsNames } from '../../../src/crd/tls-names.ts';
 import { domain } from '../../../tools/cluster/layout.ts';
-import { realApplications, type TLSFile } from '../../support/connect/applications/catalog.ts';
+import { realApplications, type ApplicationSet, type TLSFile } from '../../support/connect/applications/catalog.ts';
 import { installApplications } from '../../support/connect/applications/install.ts';
 import { runMatrix, type ClusterEvent } from '../../support/connect/applications/matrix.ts';
 import { clusterName } from '../../support/connect/applications/program.ts';
 import { applicationSecrets, type RunningApplications } from '../../support/connect/applications/worker-client.ts';
 import { applyCluster, getCluster, waitUntilSettled, waitUntilUnlisted } from '../../support/e2e/etcdcluster.ts';
+import { etcdctl } from '../../support/e2e/etcdctl.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { etcdClusters, etcdOperations } from '../../support/e2e/kinds.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
@@ -23,7 +24,12 @@ import {
 } from '../../support/move-in/steps.ts';
 import { applyUser, requireTLS, secretAt, untilUser } from '../../support/tenants/scenario.ts';
 
-const scenarioOf = (name: string, version: string, events: readonly ClusterEvent[]): Scenario => ({
+const scenarioOf = (
+  name: string,
+  version: string,
+  events: readonly ClusterEvent[],
+  set: ApplicationSet = 'guides',
+): Scenario => ({
   name: `applications-${name}`,
   level: 'full',
   builds: version === v35 ? ['etcd-3.5'] : [],
@@ -35,7 +41,7 @@ const scenarioOf = (name: string, version: string, events: readonly ClusterEvent
   prepare: installApplications,
   async run(run) {
     await createCluster(run, version);
-    await runMatrix(run, events);
+    await runMatrix(run, set, events);
   },
 });
 
@@ -48,6 +54,13 @@ export const applications = [
     { name: 'restore', isOutage: true, run: restore },
   ]),
   scenarioOf('migration', v36, [{ name: 'migration', run: migrate }]),
+  // With etcd 3.6, Debian's Patroni can fail to log in at a new member.
+  scenarioOf(
+    'discovery',
+    v35,
+    [{ name: 'all members replaced', run: (run) => replaceAllMembers(run).then(() => assertEachMemberAnswers(run)) }],
+    'discovering',
+  ),
 ];
 
 /** `client`: more fields of `tls.client`. */
@@ -55,9 +68,9 @@ const specWith = (version: string, client: object) =>
   ({
     size: 3,
     version,
-    service: { advertise: 'Service' },
     tls: { ...requireTLS, client: { ...requireTLS.client, ...client } },
-    auth: { enabled: true, roles: [], users: [] },
+    // etcdctl in the Pod of a member logs in as `client`.
+    auth: { enabled: true, roles: [], users: [{ name: 'client', roles: ['root'], certificate: false }] },
   }) as const;
 
 async function createCluster(run: ScenarioRun, version: string): Promise<void> {
@@ -100,6 +113,21 @@ async function replaceAllMembers(run: ScenarioRun): Promise<void> {
     await waitUntilUnlisted(run, clusterName, member);
     await waitUntilSettled(run, clusterName);
   }
+}
+
+/** `etcdctl --cluster` reaches each member at its own name, and finds every advertised URL healthy. */
+async function assertEachMemberAnswers(run: ScenarioRun): Promise<void> {
+  const { members = [] } = (await getCluster(run, clusterName)).status ?? {};
+  const endpoint = (...args: readonly string[]) =>
+    etcdctl(run, `svc/${clusterName}-client`, 'endpoint', ...args, '--cluster');
+  const lines = await endpoint('status');
+  run.logProgress(lines);
+  for (const { name, id } of members)
+    assertInvariant(
+      new RegExp(`^https://${name}[.]\\S+, ${id},`, 'm').test(lines),
+      `${name} does not answer: ${lines}`,
+    );
+  await endpoint('health');
 }
 
 async function restore(run: ScenarioRun): Promise<void> {

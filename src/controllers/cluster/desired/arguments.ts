@@ -53,14 +53,19 @@ export function memberArguments({
   });
 }
 
-/** What clients find for this member in the member list. */
+/**
+ * What clients find for this member in the member list. By default its own name, with which `etcdctl --cluster` reaches
+ * it, and the Service, which remains for clients that read the list once when all these members are gone.
+ */
 function advertisedClientURLs({ cluster, spec, member }: Omit<MemberInput, 'version'>, tls: PodTLS): readonly string[] {
   const urls = advertiseURLsOf(spec);
   if (urls.length > 0) return urls;
   // As long as http works, members give their clients http addresses.
   const scheme = tls.client === 'Require' ? 'https:' : 'http:';
+  const { advertise } = spec.service;
   return [
-    spec.service.advertise === 'Service' ? clientURLOfService(cluster, scheme) : clientURL(cluster, member, scheme),
+    ...(advertise === 'Service' ? [] : [clientURL(cluster, member, scheme)]),
+    ...(advertise === 'Members' ? [] : [clientURLOfService(cluster, scheme)]),
   ];
 }
 

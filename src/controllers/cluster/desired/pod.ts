@@ -197,7 +197,7 @@ interface VersionAndTLS {
 /** Computes the Pod hash and the image hash of a member, by which the operator detects that its Pod is outdated. */
 function computeHashes(spec: EtcdClusterSpec, settings: OperatorSettings, { version, tls }: VersionAndTLS): PodHashes {
   if (minorOf(version) === undefined) return unknownHashes;
-  const made = memberPodSpec({ ...placeholderMember, spec, settings, version, tls });
+  const made = memberPodSpec({ ...placeholderMember, spec: withHashedAdvertise(spec), settings, version, tls });
   const images = made.containers.map(({ image }) => image);
   // These settings are in the ticket, under names that differ between versions. So the hash has them as they are in the
   // spec.
@@ -211,6 +211,15 @@ function computeHashes(spec: EtcdClusterSpec, settings: OperatorSettings, { vers
     image: hash({ version, images }),
   };
 }
+
+/**
+ * The spec with the default of `service.advertise` as the Pod hash has it: without the Service. Running Pods can lack
+ * that URL, and get it with their next Pod, so that neither an upgrade nor a rollback of the operator restarts them.
+ */
+const withHashedAdvertise = (spec: EtcdClusterSpec): EtcdClusterSpec => ({
+  ...spec,
+  service: { ...spec.service, advertise: spec.service.advertise ?? 'Members' },
+});
 
 /**
  * The hash of storage size and class. A PVC keeps its class, and its size never shrinks. So a new member with another

@@ -51,7 +51,7 @@ const patroniCheckout = process.env['ETCD_OPERATOR_PATRONI'];
 const otherPatroni: RealApplication = {
   ...patroni,
   name: 'Patroni from source',
-  start: (site, secret) => startPatroni(site, secret, patroniCheckout),
+  start: (site, secret) => startPatroni(site, secret, { checkout: patroniCheckout }),
 };
 
 /** The test application for the Node.js client library etcd3. */
@@ -60,6 +60,13 @@ const etcd3: RealApplication = {
   readsOnce: ['ca.crt', 'tls.crt'],
   disruption: /Watcher canceled.*/,
   start: startEtcd3,
+};
+
+const vault: RealApplication = {
+  ...applicationFromGuide('Vault'),
+  readsOnce: ['ca.crt'],
+  disruption: /leadership lost|vault is sealed/,
+  start: startVault,
 };
 
 /**
@@ -73,12 +80,7 @@ export const realApplications: readonly RealApplication[] = [
   },
   debianPatroni,
   ...(patroniCheckout === undefined ? [] : [otherPatroni]),
-  {
-    ...applicationFromGuide('Vault'),
-    readsOnce: ['ca.crt'],
-    disruption: /leadership lost|vault is sealed/,
-    start: startVault,
-  },
+  vault,
   { ...applicationFromGuide('Traefik'), readsOnce: ['ca.crt', 'tls.crt'], start: startTraefik },
   etcd3,
   {
@@ -87,3 +89,19 @@ export const realApplications: readonly RealApplication[] = [
     user: { ...etcd3.user, metadata: { name: 'with-password' }, spec: { ...etcd3.user.spec, login: 'Password' } },
   },
 ];
+
+/** The applications that a scenario runs together. */
+export const applicationSets = {
+  guides: realApplications,
+  /** Those that replace their endpoint with the URLs in the member list. */
+  discovering: [
+    vault,
+    {
+      ...debianPatroni,
+      name: 'Patroni without use_proxies',
+      start: (site, secret) => startPatroni(site, secret, { etcd3: { use_proxies: false } }),
+    },
+  ],
+} satisfies Record<string, readonly RealApplication[]>;
+
+export type ApplicationSet = keyof typeof applicationSets;

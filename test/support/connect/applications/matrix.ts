@@ -3,7 +3,7 @@
 import { errorMessage } from '../../../../src/errors.ts';
 import { assertInvariant } from '../../e2e/failures.ts';
 import type { ScenarioRun } from '../../e2e/scenario.ts';
-import { realApplications } from './catalog.ts';
+import { applicationSets, type ApplicationSet } from './catalog.ts';
 import type { ApplicationOutcome } from './monitor.ts';
 import { startApplications, type RunningApplications } from './worker-client.ts';
 
@@ -22,15 +22,15 @@ const startEvent: ClusterEvent = { name: 'start', isOutage: true, run: () => Pro
  * Runs each cluster event while real applications use etcd, and logs a table of outcomes. Fails at the end if any
  * outcome is unacceptable.
  */
-export async function runMatrix(run: ScenarioRun, events: readonly ClusterEvent[]): Promise<void> {
-  await using applications = await startApplications(run);
-  const rows = [['', ...realApplications.map(({ name }) => name)]];
+export async function runMatrix(run: ScenarioRun, set: ApplicationSet, events: readonly ClusterEvent[]): Promise<void> {
+  await using applications = await startApplications(run, set);
+  const rows = [['', ...applicationSets[set].map(({ name }) => name)]];
   const failures: string[] = [];
   for (const event of [startEvent, ...events]) {
     const error = await event.run(run, applications).then(() => undefined, errorMessage);
     if (error !== undefined) failures.push(`${event.name} did not complete: ${error}`);
     const outcomes = await applications.assess();
-    for (const { application, result, details } of outcomes.filter((each) => !isAcceptable(event, each))) {
+    for (const { application, result, details } of outcomes.filter((each) => !isAcceptable(set, event, each))) {
       failures.push(`${event.name}: ${application} is ${result}`);
       run.logProgress(`${event.name}: ${application} is ${result}: ${details}`);
     }
@@ -43,8 +43,12 @@ export async function runMatrix(run: ScenarioRun, events: readonly ClusterEvent[
 }
 
 /** Whether an application passed a cluster event: it was undisturbed, or it recovered where a disruption is allowed. */
-function isAcceptable({ isOutage }: ClusterEvent, { application, result }: ApplicationOutcome): boolean {
-  const onlyRecovers = isOutage ?? realApplications.find(({ name }) => name === application)?.onlyRecovers;
+function isAcceptable(
+  set: ApplicationSet,
+  { isOutage }: ClusterEvent,
+  { application, result }: ApplicationOutcome,
+): boolean {
+  const onlyRecovers = isOutage ?? applicationSets[set].find(({ name }) => name === application)?.onlyRecovers;
   return result === 'ok' || (result === 'disrupted' && onlyRecovers === true);
 }
 

@@ -18,11 +18,20 @@ const unshareCommand = [
   ...'unshare --map-user=nobody'.split(' '),
 ];
 
-/**
- * Starts a real Patroni with one PostgreSQL against the test etcd. `checkout` is a source folder to use instead of
- * Debian's package.
- */
-export async function startPatroni(site: Site, secret: string, checkout?: string): Promise<LoggingApplication> {
+interface PatroniOptions {
+  /** A source folder to use instead of Debian's package. */
+  readonly checkout?: string | undefined;
+  /** Settings of the section `etcd3` that differ from the guide. */
+  readonly etcd3?: object;
+}
+
+/** Starts a real Patroni with one PostgreSQL against the test etcd. */
+export async function startPatroni(
+  site: Site,
+  secret: string,
+  { checkout, etcd3 }: PatroniOptions = {},
+): Promise<LoggingApplication> {
+  const sample = parse(applicationSampleOf('Patroni'));
   const { patroniRoot: root } = await installApplications();
   const [api = '', database = ''] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const scope = randomUUID();
@@ -31,7 +40,12 @@ export async function startPatroni(site: Site, secret: string, checkout?: string
     secret,
     command: [...unshareCommand, 'python3', '-m', 'patroni', 'patroni.yaml'],
     files: {
-      'patroni.yaml': stringify({ ...parse(applicationSampleOf('Patroni')), scope, ...nodeConfig(api, database) }),
+      'patroni.yaml': stringify({
+        ...sample,
+        etcd3: { ...sample.etcd3, ...etcd3 },
+        scope,
+        ...nodeConfig(api, database),
+      }),
     },
     env: {
       PATRONI_ETCD3_USERNAME: fileOf(login, 'username'),

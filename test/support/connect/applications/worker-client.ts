@@ -7,7 +7,7 @@ import type { ScenarioRun } from '../../e2e/scenario.ts';
 import { secretAt } from '../../tenants/scenario.ts';
 import { secretOf } from '../page.ts';
 import { mountFiles, type Files } from '../site.ts';
-import { realApplications, type TLSFile } from './catalog.ts';
+import { realApplications, type ApplicationSet, type TLSFile } from './catalog.ts';
 import type { ApplicationOutcome } from './monitor.ts';
 
 /** An IPC request to the process that runs the test applications: report their outcomes, or restart some of them. */
@@ -37,14 +37,14 @@ async function readSecrets(run: ScenarioRun): Promise<Files> {
 }
 
 /**
- * Starts the worker process that runs all real test applications in the local cluster, and keeps their Secret files up
+ * Starts the worker process that runs a set of test applications in the local cluster, and keeps their Secret files up
  * to date.
  */
-export async function startApplications(run: ScenarioRun): Promise<RunningApplications> {
+export async function startApplications(run: ScenarioRun, set: ApplicationSet): Promise<RunningApplications> {
   const { local, namespace } = run;
   assertInvariant(local !== undefined, 'the applications run inside of a local cluster');
   const secrets = await mountFiles(() => readSecrets(run));
-  const { child, exited } = local.run([process.execPath, workerScriptPath, namespace, secrets.folder], {
+  const { child, exited } = local.run([process.execPath, workerScriptPath, namespace, secrets.folder, set], {
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
   const syncing = (async () => {

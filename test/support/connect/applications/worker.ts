@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { domain } from '../../../../tools/cluster/layout.ts';
 import { secretOf } from '../page.ts';
 import { waitUntilWorking, type Site } from '../site.ts';
-import { realApplications } from './catalog.ts';
+import { applicationSets } from './catalog.ts';
 import { ApplicationMonitor } from './monitor.ts';
 import type { WorkerRequest } from './worker-client.ts';
 
-const [namespace = '', secretsFolder = ''] = process.argv.slice(2);
+const [namespace = '', secretsFolder = '', set = ''] = process.argv.slice(2);
 /** The stream of IPC messages from the parent test process, which ends when that disconnects. */
 const requests = on(process, 'message', { close: ['disconnect'] });
 
@@ -26,7 +26,7 @@ const site: Site = {
 await using running = new AsyncDisposableStack();
 /** One monitor for each running test application, which probes it continuously. */
 const monitors: ApplicationMonitor[] = [];
-for (const spec of realApplications) {
+for (const spec of new Map(Object.entries(applicationSets)).get(set) ?? []) {
   const application = await spec.start(site, secretOf(spec.user));
   // The first outcome shows a start that has failed.
   await waitUntilWorking(application, 'at first').catch(() => undefined);

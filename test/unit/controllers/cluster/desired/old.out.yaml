@@ -58,7 +58,7 @@ spec:
         - --listen-client-urls=http://0.0.0.0:2379
         - --listen-metrics-urls=http://0.0.0.0:2381
         - --initial-advertise-peer-urls=http://shop-abcde.prod.svc.cluster.local:2380
-        - --advertise-client-urls=http://shop-abcde.shop-peers.prod.svc.cluster.local:2379
+        - --advertise-client-urls=http://shop-abcde.shop-peers.prod.svc.cluster.local:2379,http://shop-client.prod.svc.cluster.local:2379
         - --strict-reconfig-check=true
         - --pre-vote=true
         - --quota-backend-bytes=3623878656

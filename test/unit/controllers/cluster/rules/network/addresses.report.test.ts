@@ -23,7 +23,9 @@ const outside = 'https://etcd.example.com:30379';
 
 describe('members', () => {
   test.each<[ServiceSpec, 'Allow' | 'Require', string]>([
-    [{}, 'Require', clientURL(cluster, member, 'https:')],
+    [{}, 'Require', `${clientURL(cluster, member, 'https:')},${clientURLOfService(cluster, 'https:')}`],
+    [{}, 'Allow', `${clientURL(cluster, member, 'http:')},${clientURLOfService(cluster, 'http:')}`],
+    [{ advertise: 'Members' }, 'Require', clientURL(cluster, member, 'https:')],
     [{ advertise: 'Service' }, 'Require', clientURLOfService(cluster, 'https:')],
     [{ advertise: 'Service', advertiseURLs: [] }, 'Allow', clientURLOfService(cluster, 'http:')],
     [{ advertise: 'Service', advertiseURLs: [outside, 'http://[::2]:1'] }, 'Allow', `${outside},http://[::2]:1`],
@@ -42,8 +44,12 @@ describe('members', () => {
     expect(hashOf(withService(service)) !== hashOf(withService({}))).toBe(restarts);
   });
 
-  test('agents reach each member at its own address, whatever it advertises', () => {
-    const listed = { peerURLs: [peerURL(cluster, member)], clientURLs: [outside] };
+  test.each([
+    [[outside]],
+    // etcd sorts the URLs, so the Service can come first.
+    [[clientURLOfService(cluster, 'https:'), clientURL(cluster, member, 'https:')]],
+  ])('agents reach each member at its own address, whatever it advertises: %j', (clientURLs) => {
+    const listed = { peerURLs: [peerURL(cluster, member)], clientURLs };
     expect(directClientURLs(listed, 'https:')).toEqual([clientURL(cluster, member, 'https:')]);
   });
 });
