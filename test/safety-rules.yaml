@@ -1013,6 +1013,7 @@ test/unit/controllers/history/trials.test.ts:
 test/unit/plugin/move-in/manifest.test.ts:
   - move-in carries over or lists each name of the old certificate, and each setting that limits who can connect
   - move-in keeps the scheme that the source advertises
+  - move-in writes out the client mode of a source with http
 test/contract/plugin/plugin-untrusted-text.test.ts:
   - text of a StatefulSet adds no object to the manifest of move-in
   - the holder of a Lease is no option of kubectl

@@ -261,19 +261,13 @@ function revocationListOf(
   return { spec: undefined, notes: noteIf(path !== '', 'Access', text) };
 }
 
-/**
- * The `spec.tls` of a migration's new cluster, given its part for clients. Peers use TLS if clients can, or if those of
- * the source do.
- */
+/** The `spec.tls` of a migration's new cluster, given its part for clients. Peers always use TLS: no client notices. */
 export function tlsSpecOf(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
-  client: object | undefined,
-): SpecWithNotes<object | undefined> {
-  const { flags } = settings;
-  const hasPeerTLS = flags.has('peer-cert-file') || flags.get('listen-peer-urls')?.includes('https:') === true;
-  if (client === undefined && !hasPeerTLS) return { spec: undefined, notes: [] };
-  const given = flags.get('tls-min-version') ?? '';
+  client: object,
+): SpecWithNotes<object> {
+  const given = settings.flags.get('tls-min-version') ?? '';
   const minVersion = /^TLS1\.[23]$/.exec(given)?.[0];
   const peer = peerSpecOf(installation, settings);
   return {

@@ -82,10 +82,17 @@ export function buildMigrationManifest(
 }
 
 /**
- * Builds the spec fields `service`, `tls`, `auth` and `standby` for a migration's new cluster.
- * With a password, the operator needs https for itself, so a source without TLS gets mode Allow, which leaves http to
- * the applications.
+ * `spec.tls.client` for a source with only http. The mode is written out, because a new cluster would require https.
+ * With a password, the operator needs https for itself, and Allow leaves http to the applications.
  */
+function plainClientSpecOf(hasPassword: boolean): SpecWithNotes<object> {
+  if (hasPassword) return { spec: { mode: 'Allow' }, notes: [] };
+  const text =
+    'The old members serve only http, so spec.tls.client.mode is Disabled. After the switch, change it to Allow, and to Require when all clients use https.';
+  return { spec: { mode: 'Disabled' }, notes: [{ kind: 'Access', text }] };
+}
+
+/** Builds the spec fields `service`, `tls`, `auth` and `standby` for a migration's new cluster. */
 function connectivitySpecOf(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -102,7 +109,7 @@ function connectivitySpecOf(
   const advertised = advertisedSpecOf(installation, settings, name, isCertified);
   const oldNames = services.spec.flatMap((service) => hostsOf(installation, settings, metadataNameOf(service)));
   const feeder = old && feederSecret(installation, settings, old, name);
-  const plain = { spec: password.spec && { mode: 'Allow' }, notes: [] };
+  const plain = plainClientSpecOf(password.spec !== undefined);
   const client = old === undefined ? plain : clientTLSSpecOf(installation, settings, old, name, oldNames);
   const tls = tlsSpecOf(installation, settings, client.spec);
   const endpoints = { urls: urls.spec, passwordSecret: password.spec, tlsSecret: feeder?.spec };

@@ -401,9 +401,9 @@ describe('the new members advertise', () => {
   const both = 'http://0.0.0.0:2379,https://0.0.0.0:2379';
   const ofService = { advertise: 'Service' };
 
-  test.each<[string, string, object, string | undefined]>([
-    ['http://etcd-0.etcd-headless:2379,http://etcd.shop:2379', 'http://0.0.0.0:2379', ofService, undefined],
-    ['http://0.0.0.0:2379', 'http://0.0.0.0:2379', ofService, undefined],
+  test.each<[string, string, object, string]>([
+    ['http://etcd-0.etcd-headless:2379,http://etcd.shop:2379', 'http://0.0.0.0:2379', ofService, 'Disabled'],
+    ['http://0.0.0.0:2379', 'http://0.0.0.0:2379', ofService, 'Disabled'],
     ['https://$(IP):2379', 'https://0.0.0.0:2379', ofService, 'Require'],
     ['https://$(IP):2379', 'http://0.0.0.0:4001,https://0.0.0.0:2379', ofService, 'Require'],
     ['http://$(IP):2379', both, ofService, 'Allow'],
