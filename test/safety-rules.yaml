@@ -1027,6 +1027,7 @@ test/unit/plugin/recovery-target.test.ts:
   - a time in the future is refused
 test/unit/plugin/restore-at.test.ts:
   - a moment that the history lacks creates nothing
+  - a restored copy has the client mode of its source, also if the spec omits it
 test/contract/history/history-keys.contract.ts:
   - a restore of a prefix writes no key outside of it
   - a restore of keys leaves each key alone that somebody has written or deleted since the preview, also after a compaction

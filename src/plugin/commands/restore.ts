@@ -1,5 +1,6 @@
 // Restores a snapshot or a point in time: into a new cluster, or into the cluster that was saved.
 import { withGrownSize } from '../../crd/helpers/grown-size.ts';
+import { clientTLSModeOf, recordedTLSModes } from '../../crd/helpers/tls-modes.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
@@ -65,10 +66,15 @@ async function restoreCluster(call: Invocation): Promise<void> {
   const restore = acceptsLoss ? { ...source.restore, acceptLoss: true } : source.restore;
   const restored = await requestRestore(call, cluster, restore);
   if (restored === undefined) return;
+  if ((cluster.spec.tls?.client.mode ?? recordedTLSModes(cluster.status)) === undefined) call.warn(unknownModeWarning);
   const follow = `${pluginCommandFor(restored, 'status')} -w`;
   call.say(`The operator creates ${restored.metadata?.name ?? ''} with the data of ${data}. To follow it: ${follow}\n`);
   await waitForClusterIfAsked(call, restored);
 }
+
+/** A backup does not say whether its cluster had TLS, and a lost cluster has no status that would. */
+const unknownModeWarning =
+  'The manifest has no spec.tls.client.mode, so the cluster requires https. If your clients use http, set it to Allow.\n';
 
 /** Whether the options of `restore` ask for a backup that is chosen directly from the store. */
 const readsStore = ({ options }: Invocation): boolean => storedSourceOptions.some((option) => option in options);
@@ -183,7 +189,7 @@ async function snapshotSource(call: Invocation): Promise<CliRestoreSource> {
 
 /**
  * The manifest of a new cluster that starts from a backup. Copies the original's spec, without what only one cluster
- * can have, such as `service` and delegations.
+ * can have, such as `service` and delegations. The client mode is written out: omitted, it would be Require here.
  */
 export function restoredClusterManifest(cluster: EtcdCluster, name: string, restore: Restore): object {
   const { metadata, status } = cluster;
@@ -200,6 +206,7 @@ export function restoredClusterManifest(cluster: EtcdCluster, name: string, rest
       ...same,
       size: spec.size === 0 ? sizeBeforeHibernation(cluster) : spec.size,
       paused: false,
+      tls: { ...spec.tls, client: { ...spec.tls?.client, mode: clientTLSModeOf(cluster) } },
       bootstrap: { restore },
     },
   };

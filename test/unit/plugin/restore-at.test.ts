@@ -138,6 +138,20 @@ test.each<[readonly string[], Invocation['options'], object]>([
   expect(namespace.created.map(({ spec }) => spec)).toEqual([expect.objectContaining({ bootstrap: { restore } })]);
 });
 
+test.each([
+  ['no tls, and http', undefined, undefined, 'Disabled'],
+  ['no tls, and the default', undefined, { peerMode: 'Require', clientMode: 'Require' }, 'Require'],
+  ['no mode, and both schemes', { client: {} }, { peerMode: 'Require', clientMode: 'Allow' }, 'Allow'],
+  ['a mode that it has not reached yet', { client: { mode: 'Allow' } }, undefined, 'Allow'],
+])('the copy of a cluster with %s has its client mode written out', async (_, tls, inEffect, mode) => {
+  const shop = { ...shopWith(), spec: defaulted({ ...(tls && { tls }) }) };
+  const status = { observedGeneration: 1, ...shop.status, ...(inEffect && { tls: inEffect }) };
+  const namespace = new Namespace({ ...shop, status });
+  await namespace.run('restore', ['monday', 'copy']);
+  expect(namespace.created[0]?.spec).toHaveProperty('tls.client.mode', mode);
+  expect(namespace.created[0]?.spec).not.toHaveProperty('tls.peer.mode');
+});
+
 test('the copy of a cluster that has moved in follows no source', async () => {
   const shop = shopWith();
   const standby = { source: 'Endpoints', endpoints: { urls: ['http://old:2379'] } };
