@@ -1130,6 +1130,8 @@ test/unit/controllers/cluster/rules/standby/ready-to-switch.test.ts:
   - no switch begins from an EtcdCluster that is not paused, or with a Service of another application
   - the status names the writes that the source has accepted after the takeover
   - no switch begins while the members have no room for writes
+  - no switch begins while the members refuse http or a missing certificate, and the source accepts that
+  - the default of TLS locks out no client of the source, also if no Service moves
   - no switch begins that would give root another password than the one that the feeder logs in with
 test/contract/standby/standby-move.contract.ts:
   - a move loses no acknowledged write, and no password that was changed while the copy followed

@@ -244,7 +244,12 @@ export interface SourceState extends SourcePosition {
    * `findings`. Absent in earlier releases.
    */
   readonly missingNames?: readonly string[];
+  /** Which other clients the https port of the source lets in. Comes with `findings`. Absent in 0.4.0. */
+  readonly alsoAccepts?: readonly UnverifiedClient[];
 }
+
+/** A client that mutual TLS refuses: one with http, or with https and no certificate. */
+export type UnverifiedClient = 'HTTP' | 'NoCertificate';
 
 /**
  * A problem that blocks the cutover to a standby and that only the replication agent can see, such as v2 keys or an

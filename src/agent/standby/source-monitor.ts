@@ -6,10 +6,22 @@ import { fenceRolePrefix } from '../../etcd/auth.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { errorClause } from '../failure.ts';
 import { severalClustersError } from './base.ts';
-import type { SourceEndpoint, FeederState, SwitchObstacle, SourceState, StandbyTarget } from '../protocol/feed-task.ts';
+import type {
+  SourceEndpoint,
+  FeederState,
+  SwitchObstacle,
+  SourceState,
+  StandbyTarget,
+  UnverifiedClient,
+} from '../protocol/feed-task.ts';
 import { listCorruptAlarms, readFence } from '../history/fence.ts';
 import { checksRightsBehindFence } from './fence-rights.ts';
-import { compareSourceMembers, findMissingNames, findSwitchObstacles } from './switch-obstacles.ts';
+import {
+  compareSourceMembers,
+  findMissingNames,
+  findSwitchObstacles,
+  findUnverifiedClients,
+} from './switch-obstacles.ts';
 import { clientURLsOf } from './member-urls.ts';
 import { QuotaReader } from './quota.ts';
 import type { SourceConnection } from './source-connection.ts';
@@ -49,6 +61,7 @@ interface ObstacleCheckResult {
   readonly base: string;
   readonly all: readonly SwitchObstacle[];
   readonly missingNames?: readonly string[];
+  readonly alsoAccepts?: readonly UnverifiedClient[];
   readonly isV2Unchecked?: boolean;
   readonly checksRights?: boolean;
   readonly hasFailed?: true;
@@ -70,6 +83,7 @@ function withFindings(source: SourceState, found: ObstacleCheckResult | undefine
     ...source,
     findings: found.all,
     missingNames: found.missingNames ?? [],
+    alsoAccepts: found.alsoAccepts ?? [],
     ...(found.checksRights === false && { skipsRightsBehindFence: true }),
     unchecked: found.isV2Unchecked === true ? ['V2Keys', ...unchecked] : unchecked,
   };
@@ -235,7 +249,11 @@ export class SourceMonitor {
     const get = canHaveV2 && (await connection.servesHTTP()) ? (path: string) => connection.get(path) : undefined;
     const clientURLs = members.map(({ clientURL }) => clientURL);
     const inputs = { ...given, members: clientURLs, identity: connection.identity, get };
-    const [found, missingNames] = await Promise.all([findSwitchObstacles(inputs), findMissingNames(inputs)]);
+    const [found, missingNames, alsoAccepts] = await Promise.all([
+      findSwitchObstacles(inputs),
+      findMissingNames(inputs),
+      findUnverifiedClients(connection.address, connection.identity),
+    ]);
     const differences = await this.#differencesFor(base);
     if (differences === undefined) throw new Error('the members of the source have compacted different revisions');
     const checksRights = await checksRightsBehindFence(source, connection);
@@ -243,6 +261,7 @@ export class SourceMonitor {
       base,
       all: [...found, ...differences].concat(replicator?.sourceDifference ?? []),
       missingNames,
+      alsoAccepts,
       checksRights,
       isV2Unchecked: canHaveV2 && get === undefined,
     };

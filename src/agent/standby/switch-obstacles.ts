@@ -8,7 +8,8 @@ import { secureContextOf, type ClientIdentity } from '../../etcd/credentials.ts'
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { parseAltNames } from '../../pki/certificate.ts';
 import { memberCallTimeoutMs, type MemberConnection } from '../history/follow/member-connection.ts';
-import type { SwitchObstacle } from '../protocol/feed-task.ts';
+import type { SwitchObstacle, UnverifiedClient } from '../protocol/feed-task.ts';
+import { httpGet, type ClientAddress } from './address.ts';
 import { hashAtRevision, compareKeyspaceHashes } from './hash.ts';
 
 /** The URLs, names and certificate for the checks before a cutover. */
@@ -73,6 +74,28 @@ async function checkCertificates({
     ...(after.some(({ isRefused }) => isRefused) ? [clientRefusedObstacle] : []),
     ...(missing === undefined ? [] : [nameMissingObstacle(missing)]),
   ];
+}
+
+/**
+ * Tries which other clients an https port of the source lets in. `identity`, with which the feeder has connected there,
+ * does not show that: it can have a certificate that no application needs. Sends no secret.
+ */
+export async function findUnverifiedClients(
+  address: ClientAddress,
+  identity: ClientIdentity | undefined,
+): Promise<readonly UnverifiedClient[]> {
+  if (identity === undefined) return [];
+  // A refusal is a closed connection, or the error page of a proxy.
+  const isServed = (client: ClientIdentity | undefined) =>
+    httpGet(address, '/version', client).then(
+      ({ text }) => text.includes('etcdserver'),
+      () => false,
+    );
+  const [hasHTTP, needsNoCertificate] = await Promise.all([
+    isServed(undefined),
+    identity.certificate === '' || isServed({ ...identity, certificate: '', key: '' }),
+  ]);
+  return [...(hasHTTP ? ['HTTP' as const] : []), ...(needsNoCertificate ? ['NoCertificate' as const] : [])];
 }
 
 /**

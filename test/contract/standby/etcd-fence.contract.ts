@@ -3,9 +3,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { MemberConnection } from '../../../src/agent/history/follow/member-connection.ts';
 import { endFence, FenceRefusedError, keepFence, raiseFence, readFence } from '../../../src/agent/history/fence.ts';
+import { httpGet, parseClientURL } from '../../../src/agent/standby/address.ts';
 import {
   compareSourceMembers,
   findSwitchObstacles,
+  findUnverifiedClients,
   type ObstacleCheckInputs,
 } from '../../../src/agent/standby/switch-obstacles.ts';
 import { fenceRolePrefix } from '../../../src/etcd/auth.ts';
@@ -248,6 +250,25 @@ function findingTests(minor: Minor): void {
       findSwitchObstacles({ ...looking, members: [`https://${env.place('away').host}:2379`] }),
     ).rejects.toThrow();
   });
+
+  test.each([
+    ['Require', true, []],
+    ['Require', false, ['NoCertificate']],
+    ['Allow', true, ['HTTP']],
+  ] as const)(
+    'a source with the mode %s and requireCertificate %s also accepts %j',
+    async (client, requireCertificate, expected) => {
+      const issue = await createIssuer('old');
+      const { host } = await started('source', await issue('source', ['etcd.shop.svc']), {
+        client,
+        requireCertificate,
+      });
+      const address = { ...parseClientURL(`https://${host}:2379`), serverName: 'etcd.shop.svc' };
+      const identity = await issue('client', []);
+      await eventually(env, () => httpGet(address, '/version', identity));
+      expect(await findUnverifiedClients(address, identity)).toEqual(expected);
+    },
+  );
 
   test('members of the source with different data are found', async () => {
     const first = env.place('a');

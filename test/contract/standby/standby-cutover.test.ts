@@ -178,6 +178,14 @@ describe('the checks before a switch', () => {
     });
   });
 
+  test('the feeder reports the clients that the source accepts besides itself', async () => {
+    await using move = await Migration.open({ from: '3.6', sourceTLS: { client: 'Allow', requireCertificate: false } });
+    await move.mount(feederFolders.sourceTLS, filesOf(await move.issue('root', [])));
+    await move.begin();
+    const { source } = await move.waitForState((state) => state.source?.findings !== undefined);
+    expect(source?.alsoAccepts).toEqual(['HTTP', 'NoCertificate']);
+  });
+
   test('the members of the source are not compared without their leader', async () => {
     await using move = await Migration.open({ from: '3.6', sizes: [3, 1] });
     const statuses = await Promise.all(move.sources.map((at) => move.env.etcd.status(at)));

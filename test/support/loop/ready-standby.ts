@@ -16,7 +16,14 @@ export async function readyStandbyTestEnv(
   of: (env: TestEnv) => Promise<ObjectMeta> = () => Promise.resolve({}),
 ): Promise<TestEnv> {
   const { env } = await followingStandby({ standby: { ...standbySpec, services: ['old'] } });
-  const metadata = { ...sourceRef, labels: sourceLabels, ...(await of(env)) };
+  await createSourceObjects(env, await of(env));
+  await new TestOperator(env).pass();
+  return env;
+}
+
+/** Creates the Pods old-0 and old-1 of the source, and the Service old in front of them. */
+export async function createSourceObjects(env: TestEnv, more: ObjectMeta = {}): Promise<void> {
+  const metadata = { ...sourceRef, labels: sourceLabels, ...more };
   const ports = [{ port: 2379, targetPort: 'client' }];
   await env.others.create(serviceKind, { metadata, spec: { selector: sourceLabels, ports } });
   for (const index of ['0', '1']) {
@@ -28,8 +35,6 @@ export async function readyStandbyTestEnv(
     const running = { metadata: {}, status: { phase: 'Running', podIP: `10.9.0.${index}` } };
     await env.others.patch(podKind, { ...at, name }, running, 'status');
   }
-  await new TestOperator(env).pass();
-  return env;
 }
 
 /** Creates an EtcdOperation of type Switch, which starts the standby's cutover, and reconciles it once. */

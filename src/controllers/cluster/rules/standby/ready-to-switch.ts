@@ -20,10 +20,11 @@ import {
   areAllReplicating,
 } from '../../assess/standby/standby.ts';
 import { externalSourceAddresses, answeringSourcePods } from '../../assess/standby/switch.ts';
-import { currentTLS, wantedTLS } from '../../assess/tls/tls.ts';
+import { wantedTLS } from '../../assess/tls/tls.ts';
 import { isClusterBeingDeleted, isPaused, specProblems } from '../../assess/wanted.ts';
 import { quotaOf } from '../../desired/arguments.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { clientTLSObstacles, movesClients } from './client-tls.ts';
 import {
   stopPodsAdvice,
   preStopHookNotes,
@@ -46,7 +47,7 @@ export function switchObstaclesOf(o: Observed): readonly ReadyToSwitchObstacle[]
   return [
     ...switchInterruptions(o),
     ...feederErrorObstacles(state),
-    ...urlSchemeObstacles(o),
+    ...clientTLSObstacles(o),
     ...(source === undefined
       ? []
       : [
@@ -84,32 +85,6 @@ const feederErrorObstacles = (state: FeederState | undefined): readonly ReadyToS
   [state?.halt, state?.trouble]
     .filter((each) => each !== undefined)
     .map(({ message }) => ({ reason: 'NotFollowing', message: withFullStop(message), action: 'See status.plan.' }));
-
-/** Whether the switch moves Services of the source, and so their clients. */
-const movesClients = ({ cluster: { spec } }: Observed): boolean => (spec.standby?.services ?? []).length > 0;
-
-/**
- * Checks that the members serve the source's scheme, http or https, now and after the next rollout. Clients behind a
- * Service that moves keep their URL.
- */
-function urlSchemeObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
-  const { spec } = o.cluster;
-  if (!movesClients(o)) return [];
-  const modes = [wantedTLS(o), ...standbyMembers(o).map(currentTLS)].map(({ client }) => client);
-  return spec.standby?.endpoints?.urls[0]?.startsWith('https:') === true
-    ? obstacleIf(
-        modes.includes('Off'),
-        'SchemeDiffers',
-        'Clients of the source use https, and the members have only http.',
-        'Set spec.tls.client.mode to Require.',
-      )
-    : obstacleIf(
-        modes.includes('Require'),
-        'SchemeDiffers',
-        'Clients of the source use http, and the members refuse that.',
-        'Set spec.tls.client.mode to Allow.',
-      );
-}
 
 const sourceFindingObstacles = ({ findings: all = [] }: SourceState): readonly ReadyToSwitchObstacle[] =>
   all.map(({ cause, message }) => ({

@@ -1,6 +1,6 @@
 // The condition ReadyToSwitch has all that a switch lacks, and what is left to the user afterwards.
 import { expect, test } from '@jest/globals';
-import type { ReplicationState } from '../../../../../../src/agent/protocol/feed-task.ts';
+import type { ReplicationState, UnverifiedClient } from '../../../../../../src/agent/protocol/feed-task.ts';
 import { quotaOf } from '../../../../../../src/controllers/cluster/desired/arguments.ts';
 import type { Observed } from '../../../../../../src/controllers/cluster/observed/observed.ts';
 import { clusterStatusOf } from '../../../../../../src/controllers/cluster/report/status.ts';
@@ -8,6 +8,7 @@ import {
   switchObstaclesOf,
   manualSwitchTasks,
 } from '../../../../../../src/controllers/cluster/rules/standby/ready-to-switch.ts';
+import type { EtcdClusterSpec } from '../../../../../../src/crd/schema/etcdcluster.ts';
 import { formatBytes } from '../../../../../../src/values/quantity.ts';
 import { rfc3339 } from '../../../../../../src/values/time.ts';
 import { withoutUndefined } from '../../../../../../src/values/without-undefined.ts';
@@ -91,6 +92,42 @@ test.each<[string, boolean, ...Modifier[]]>([
     );
   expect([warnings('Disabled').length, warnings('Require').length]).toEqual([isWarned ? 1 : 0, 0]);
   expect(conditionOf(readyStandby(...modifiers))?.status).toBe('True');
+});
+
+/** Members with mutual TLS, by default unless the spec has `tls`. */
+const closed = (tls?: EtcdClusterSpec['tls']): readonly Modifier[] => [
+  eachMember(pod({ tls: { peer: 'On', client: tls?.client.mode === 'Allow' ? 'Allow' : 'Require', trust: '' } })),
+  (o) => ({ ...o, cluster: { ...o.cluster, spec: withoutUndefined<EtcdClusterSpec>({ ...o.cluster.spec, tls }) } }),
+];
+const http = 'http://old:2379';
+const https = 'https://old:2379';
+const toAllow = 'spec.tls.client.mode to Allow';
+const noCertificate = 'spec.tls.client.requireCertificate to false';
+const required = tlsSpec('Require', 'Require');
+
+test.each<[string, string, UnverifiedClient[], string[], EtcdClusterSpec['tls'], string[]]>([
+  ['http', http, [], ['old'], undefined, [toAllow]],
+  ['http, and no Service that moves', http, [], [], undefined, [toAllow]],
+  ['http, and clients that the user changes', http, [], [], required, []],
+  ['http, after the advice', http, [], ['old'], tlsSpec('Allow', 'Require'), []],
+  ['http beside https', https, ['HTTP'], ['old'], required, [toAllow]],
+  ['mutual TLS', https, [], ['old'], undefined, []],
+  ['no certificates', https, ['NoCertificate'], ['old'], undefined, [noCertificate]],
+  ['no certificates, and no Service that moves', https, ['NoCertificate'], [], undefined, [noCertificate]],
+  ['no certificates, and clients that the user changes', https, ['NoCertificate'], [], required, []],
+  [
+    'no certificates, after the advice',
+    https,
+    ['NoCertificate'],
+    ['old'],
+    tlsSpec('Require', 'Require', { requireCertificate: false }),
+    [],
+  ],
+])('no switch locks out the clients of a source with %s', (_, url, alsoAccepts, services, tls, lines) => {
+  const o = readyStandby(asFollowingStandby(services, url), withSourceState({ alsoAccepts }), ...closed(tls));
+  const found = switchObstaclesOf(o).filter(({ reason }) => ['SchemeDiffers', 'ClientRefused'].includes(reason));
+  expect(found.map(({ action }) => action)).toEqual(lines.map((line) => expect.stringContaining(line)));
+  expect(found.flatMap(lintMessages)).toEqual([]);
 });
 
 test.each([
