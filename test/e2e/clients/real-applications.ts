@@ -22,7 +22,7 @@ import {
   waitForSwitch,
   waitUntilReadyToSwitch,
 } from '../../support/move-in/steps.ts';
-import { applyUser, requireTLS, secretAt, untilUser } from '../../support/tenants/scenario.ts';
+import { applyUser, secretAt, untilUser } from '../../support/tenants/scenario.ts';
 
 const scenarioOf = (
   name: string,
@@ -68,7 +68,7 @@ const specWith = (version: string, client: object) =>
   ({
     size: 3,
     version,
-    tls: { ...requireTLS, client: { ...requireTLS.client, ...client } },
+    tls: { client },
     // etcdctl in the Pod of a member logs in as `client`.
     auth: { enabled: true, roles: [], users: [{ name: 'client', roles: ['root'], certificate: false }] },
   }) as const;

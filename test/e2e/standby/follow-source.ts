@@ -18,12 +18,10 @@ import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 
 const source: ClusterSpecInput = {
   size: 1,
-  tls: { client: { mode: 'Require' } },
   auth: { enabled: true, roles: [], users: [{ name: 'admin', roles: ['root'], passwordSecret: { name: 'login' } }] },
 };
 
 const copyWith = ({ namespace }: ScenarioRun, scheme: string): ClusterSpecInput => ({
-  tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } },
   standby: {
     endpoints: {
       urls: [`${scheme}://old-client.${namespace}.svc:2379`],

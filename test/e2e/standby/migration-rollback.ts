@@ -8,6 +8,7 @@ import { applyCluster, conditionOf, getCluster } from '../../support/e2e/etcdclu
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { podKind } from '../../support/e2e/kinds.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 import { hostOf, installWithPreStopHook, members, peersOf, runInPod } from '../../support/move-in/statefulsets.ts';
@@ -16,6 +17,7 @@ import { requestSwitch, run, standbyName, waitForSwitch, waitUntilReadyToSwitch 
 export const moveInRollback: Scenario = {
   name: 'move-in-rollback',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   async run(scenarioRun) {

@@ -5,11 +5,18 @@ import { startApiserverOver } from '../../support/environments/apiserver.ts';
 import { siteOf } from '../../support/connect/in-namespace.ts';
 import { peerFiles } from '../../support/builders/company-pki.ts';
 import { createSecret } from '../../support/e2e/s3.ts';
-import { applyCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
+import {
+  applyCluster,
+  conditionOf,
+  getCluster,
+  waitUntilSettled,
+  type ClusterSpecInput,
+} from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { configMapKind } from '../../support/e2e/kinds.ts';
 import { memberURLs } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectThroughout, until } from '../../support/e2e/wait.ts';
 import { startExternalEtcd, type Source } from '../../support/move-in/source.ts';
 import { installLikeBitnami, installWithTLS } from '../../support/move-in/statefulsets.ts';
@@ -22,7 +29,9 @@ import {
   expectNothingLost,
   waitUntilReadyToSwitch,
   runCommandsIn,
+  phaseOf,
   startClients,
+  untilMigration,
   waitForSwitch,
 } from '../../support/move-in/steps.ts';
 
@@ -75,6 +84,18 @@ const fromTLS: Scenario = {
   },
 };
 
+/** Applies a standby without `tls`, which would refuse the clients, and then does what ReadyToSwitch says. */
+async function applyAndAllowHTTP(run: ScenarioRun, spec: ClusterSpecInput): Promise<void> {
+  await applyCluster(run, standbyName, spec);
+  await untilMigration(run, 'members that follow', (cluster) => phaseOf(cluster) === 'Following');
+  const { reason, message = '' } = conditionOf(await getCluster(run, standbyName), 'ReadyToSwitch') ?? {};
+  assertInvariant(
+    reason === 'SchemeDiffers' && message.includes('spec.tls.client.mode to Allow'),
+    `ReadyToSwitch has the reason ${reason}: ${message}`,
+  );
+  await applyCluster(run, standbyName, { ...spec, tls: { client: { mode: 'Allow' } } });
+}
+
 const fromOutside: Scenario = {
   name: 'move-in-outside',
   level: 'full',
@@ -87,7 +108,7 @@ const fromOutside: Scenario = {
     await move(
       run,
       source,
-      () => applyCluster(run, standbyName, spec),
+      () => applyAndAllowHTTP(run, spec),
       () => source.stop(),
     );
   },
@@ -103,8 +124,8 @@ const withPeerIssuer: Scenario = {
   async run(run) {
     const source = await startExternalEtcd(run, 23780);
     await createSecret(run, 'theirs', peerFiles(standbyName, run.namespace));
-    const peer = { mode: 'Require', issuer: { type: 'Secret', secretName: 'theirs' } } as const;
-    const spec = { size: 3, storage: { size: '5Gi' }, tls: { peer }, ...following(source.urls, 'etcd') };
+    const peer = { issuer: { type: 'Secret', secretName: 'theirs' } } as const;
+    const spec = { size: 3, storage: { size: '5Gi' }, tls: { ...plainHTTP, peer }, ...following(source.urls, 'etcd') };
     await move(
       run,
       source,
@@ -118,6 +139,7 @@ const withPeerIssuer: Scenario = {
 const fromOurs: Scenario = {
   name: 'move-in-apiserver',
   level: 'full',
+  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   async run(run) {
