@@ -133,10 +133,15 @@ test/unit/controllers/cluster/loop/auth/users-and-authentication.test.ts:
   - members keep client certificates while authentication is on, and the operator has no password
   - open watches end after authentication is on
   - no password changes between etcd 3.4 and 3.5
-  - what others made stays
+  - what others made stays, unless the spec has listed it
   - a user is noted before it exists
   - passwords stay out of the record of a look
   - a user that the spec no longer lists loses its access also after the cluster was created again
+test/unit/controllers/cluster/loop/auth/managed-users.test.ts:
+  - a user that the spec lists can be revoked, whoever created it
+  - a user that was removed after the last snapshot does not return with fromBackup
+  - no other restore into a new cluster removes a user that the spec has never listed
+  - no recovery turns authentication off, or removes root
 test/unit/controllers/cluster/loop/auth/operator-login.test.ts:
   - members ask for certificates until the operator has its password
   - a user _operator of others never gets the role root with its password

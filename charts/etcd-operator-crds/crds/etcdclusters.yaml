@@ -1305,7 +1305,7 @@ spec:
                     roles:
                       type: array
                       maxItems: 64
-                      description: Roles. The operator deletes a role that it has created when you remove the role here.
+                      description: Roles. The operator deletes a role when you remove it here, whoever has created it.
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
@@ -1361,7 +1361,7 @@ spec:
                     users:
                       type: array
                       maxItems: 64
-                      description: Users. The operator deletes a user that it has created when you remove the user here.
+                      description: Users. The operator deletes a user when you remove it here, whoever has created it.
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name

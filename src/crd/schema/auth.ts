@@ -169,12 +169,12 @@ export const authSchema = object(
       ),
     ),
     roles: Type.Optional(
-      list('Roles. The operator deletes a role that it has created when you remove the role here.', roleSchema, 64, [
+      list('Roles. The operator deletes a role when you remove it here, whoever has created it.', roleSchema, 64, [
         'name',
       ]),
     ),
     users: Type.Optional(
-      list('Users. The operator deletes a user that it has created when you remove the user here.', userSchema, 64, [
+      list('Users. The operator deletes a user when you remove it here, whoever has created it.', userSchema, 64, [
         'name',
       ]),
     ),

@@ -2,8 +2,14 @@
 // tell one story.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
+import {
+  managedListChanges,
+  managedListRole,
+  readManagedList,
+} from '../../../src/controllers/cluster/assess/auth/managed-list.ts';
 import { fenceRolePrefix, rangeOfPrefix, type AuthEntry } from '../../../src/etcd/auth.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
+import { observed } from '../../support/builders/observed.ts';
 import { fakeTestEnv, realEtcd, type TestEnv, type MemberSite } from '../../support/environments/etcd.ts';
 import { secureMember } from '../../support/environments/secure-member.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
@@ -85,6 +91,15 @@ export function authContract(name: string, prepare: () => Promise<AuthGround>): 
       const asked = await all.etcd.authentication(at, { users: [], roles: [fenceRolePrefix] });
       expect([asked, await found()]).toEqual([[fence], new Set()]);
       await all.etcd.changeAuthentication(at, fence, false);
+    });
+
+    test('a role keeps the list of managed entries', async () => {
+      const managed = [{ kind: 'User', user: 'Jürgen 日本' }, everything] as const;
+      await add(...managedListChanges(observed(), managed).map(({ entry }) => entry));
+      const entries = await all.etcd.authentication(at, { users: [], roles: [managedListRole] });
+      const o = { ...observed(), auth: { at: 0, entries, passwords: {} } };
+      expect([new Set(readManagedList(o)), managedListChanges(o, managed)]).toEqual([new Set(managed), []]);
+      await all.etcd.changeAuthentication(at, { kind: 'Role', role: managedListRole }, false);
     });
 
     test('each entry is there after it was added', async () => {

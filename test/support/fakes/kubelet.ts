@@ -33,7 +33,7 @@ import {
 import { FakeDisk } from './raft-log.ts';
 import type { CopyDisk } from './raft.ts';
 import { withResources, type ResizeBehavior } from './resize.ts';
-import { isRestorePod, restoreTo } from './restore.ts';
+import { isRestorePod, restoreTo, snapshotEntries } from './restore.ts';
 import { enterCrashLoop, terminatedState, statusOf, type ContainerExit, type Sandbox } from './sandbox.ts';
 
 /**
@@ -53,6 +53,8 @@ export class FakeKubelet {
   resizing: ResizeBehavior = 'done';
   /** How each Pod ends that is to restore a snapshot. Absent: it restores the snapshot. */
   brokenRestore: Pod['status'];
+  /** The log whose writes and users each restored snapshot has. */
+  snapshot = snapshotEntries;
   /** What a Pod that replays a history says about its result. */
   reached: RestoredPoint = { revision: '4' };
   /**
@@ -237,7 +239,7 @@ export class FakeKubelet {
       ? runningFeederStatus(pod)
       : (this.brokenRestore ??
         this.images.pullFailureStatus(pod) ??
-        restoreTo(disk, pod, await this.#survivorOf(pod), this.reached));
+        restoreTo(disk, pod, await this.#survivorOf(pod), this));
     await this.#kube.patch(podKind, namespacedNameOf(pod), patchOf({ status }), 'status');
   }
 

@@ -10,7 +10,7 @@ import { termOf } from './raft.ts';
 /** Whether a Pod restores a member's volume, or reads how far an old member's raft log goes. */
 export const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.restores] !== undefined;
 
-/** The writes in the snapshot that every fake restore Pod restores. */
+/** The writes in the snapshot that a fake restore Pod restores by default. */
 export const snapshotEntries: readonly LogEntry[] = ['old-1', 'old-2', 'old-3'].map((key) => ({ type: 'write', key }));
 
 /**
@@ -21,10 +21,10 @@ export function restoreTo(
   disk: FakeDisk,
   pod: Pod,
   survivor: FakeDisk | undefined,
-  reached: RestoredPoint,
+  { reached, snapshot }: { readonly reached: RestoredPoint; readonly snapshot: readonly LogEntry[] },
 ): Pod['status'] {
   if (pod.spec?.containers.some(({ name }) => name === 'read') === true) return readLog(disk);
-  if (disk.identity === undefined) writeRestoredDisk(disk, pod, survivor?.log.filter(isData) ?? snapshotEntries);
+  if (disk.identity === undefined) writeRestoredDisk(disk, pod, (survivor?.log ?? snapshot).filter(isData));
   const source = survivor === undefined ? { manifestName: 'prod/old/nightly.json' } : { lastEntry: endOf(survivor) };
   const replayed = pod.spec?.initContainers?.some(({ name }) => name === 'replay') === true ? { reached } : {};
   return agentExitStatus('finish', { ok: true, isRestored: true, ...source, ...replayed }, 'Succeeded');

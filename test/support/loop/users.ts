@@ -1,4 +1,5 @@
 // Users of etcd in tests of the whole loop: their Secrets, and what etcd knows of them.
+import { managedListRole } from '../../../src/controllers/cluster/assess/auth/managed-list.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
 import { minors } from '../../../src/etcd/versions.ts';
@@ -62,12 +63,15 @@ export async function anyMember(env: TestEnv) {
 
 /**
  * All auth entries in the fake etcd (users, roles, permissions, the enabled flag) as sorted strings, without those of
- * root.
+ * root and of the list of managed entries.
  */
 export async function authEntriesIn(env: TestEnv): Promise<readonly string[]> {
   const all = authOf(env.etcd.logOf((await anyMember(env)).host));
   return all
-    .filter((entry) => !('user' in entry ? entry.user === 'root' : 'role' in entry && entry.role === 'root'))
+    .filter(
+      (entry) =>
+        !('user' in entry ? entry.user === 'root' : 'role' in entry && ['root', managedListRole].includes(entry.role)),
+    )
     .map(formatAuthEntry)
     .sort();
 }

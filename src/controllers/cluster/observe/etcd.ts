@@ -5,6 +5,7 @@ import { toEtcdEndpoint, toHex, type MemberTarget } from '../../../etcd/endpoint
 import type { Endpoint, Etcd, JoinProgress, MemberMetrics } from '../../../etcd/etcd.ts';
 import { orAbsent } from '../../../kube/absent.ts';
 import { secretKind } from '../../../kube/objects.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { passwordFlawsOf } from '../../../values/password.ts';
 import { formatList } from '../../../values/sentence.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
@@ -335,10 +336,18 @@ export async function observeAuth(
   const age = at - (last?.auth?.at ?? 0);
   if (reads !== undefined && age >= 0 && age < secretCacheTtlMs) return last?.auth;
   const [entries, passwords] = await Promise.all([
-    sources.etcd.authentication(toEtcdEndpoint(via), authNames(o)).catch(() => undefined),
+    readAuthEntries(sources.etcd, toEtcdEndpoint(via), o).catch(() => undefined),
     readPasswordVersions(sources, o),
   ]);
   return entries && { at, entries, ...passwords };
+}
+
+/** Asks a second time if restored data names managed users and roles that neither the spec nor the notes have. */
+async function readAuthEntries(etcd: Etcd, via: Endpoint, o: AuthInputs): Promise<AuthFacts['entries']> {
+  const names = authNames(o);
+  const entries = await etcd.authentication(via, names);
+  const allNames = authNames({ ...o, auth: { at: 0, entries, passwords: {} } });
+  return deepEqual(names, allNames) ? entries : etcd.authentication(via, allNames);
 }
 
 /**

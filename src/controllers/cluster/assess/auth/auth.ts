@@ -1,5 +1,6 @@
 // What differs between the users of etcd and those of the spec. The operator adds what is missing, and removes only
-// what it has added. Pure.
+// what it manages: what the spec has listed, whoever created it. Pure.
+import { startsFromBackup } from '../../../../crd/helpers/from-backup.ts';
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import {
   etcdUserRolePrefix,
@@ -19,6 +20,7 @@ import { nameOfPassword, notedPasswordVersion, type AuthNotes, type PasswordSecr
 import type { Observed } from '../../observed/observed.ts';
 import { namesOfAccounts } from './accounts.ts';
 import { latchedClusterID } from '../identity.ts';
+import { managedListInEtcd, managedListRole, readManagedList } from './managed-list.ts';
 import { reachableAnswerOf } from '../members.ts';
 import {
   passwordFaultOf,
@@ -62,7 +64,7 @@ export function currentAuthNotes(o: AuthStateInputs): AuthNotes {
 }
 
 /**
- * The users, roles and permissions that the operator had added to the previous etcd cluster. After a restore in place
+ * The users, roles and permissions that the operator managed in the previous etcd cluster. After a restore in place
  * or a loss of quorum, the new etcd cluster has users of the old one, also some that the spec had removed.
  */
 function inheritedEntries({ cluster, authNotes }: AuthStateInputs, clusterID: string): readonly AuthEntry[] {
@@ -71,12 +73,30 @@ function inheritedEntries({ cluster, authNotes }: AuthStateInputs, clusterID: st
   return isSuccessor ? [...authNotes.made, ...(authNotes.former ?? [])] : [];
 }
 
-/** Which users and roles the operator asks etcd for. */
+/**
+ * The entries that were managed in the cluster whose backup `bootstrap.fromBackup` has restored. Only there the spec is
+ * known to describe the same cluster, so that a missing entry was removed on purpose.
+ */
+function recoveredEntries(o: AuthStateInputs): readonly AuthEntry[] {
+  const { spec, status: { bootstrap, recoveries = [] } = {} } = o.cluster;
+  const isRecovered = startsFromBackup(spec) && bootstrap?.restore !== undefined && recoveries.length === 0;
+  if (!isRecovered || spec.auth === undefined) return [];
+  return readManagedList(o).filter((entry) => !('user' in entry && entry.user === operatorUser));
+}
+
+/** The entries that the operator removes from etcd unless the spec lists them. Those of root are never among them. */
+function managedEntries(o: AuthStateInputs): readonly AuthEntry[] {
+  const { made } = currentAuthNotes(o);
+  const recovered = recoveredEntries(o).filter((entry) => !includesEntry(made, entry));
+  return [...made, ...recovered].filter((entry) => !includesEntry(rootEntries, entry));
+}
+
+/** Which users and roles the operator asks etcd for. After `fromBackup`, etcd's answer can name further ones. */
 export function authNames(o: AuthStateInputs): AuthNames {
   const { auth } = o.cluster.spec;
-  const { made, operator } = currentAuthNotes(o);
-  const own = operator === undefined ? [] : [{ kind: 'User', user: operatorUser } as const];
-  const all = [...(auth === undefined ? [] : wantedEntries(auth)), ...made, ...own];
+  const own = currentAuthNotes(o).operator === undefined ? [] : [{ kind: 'User', user: operatorUser } as const];
+  const ofSpec = auth === undefined ? [] : [...wantedEntries(auth), { kind: 'Role', role: managedListRole } as const];
+  const all = [...ofSpec, ...managedEntries(o), ...own];
   const namesOf = (entries: readonly string[]) => [...new Set(entries)].sort();
   return {
     users: namesOf(all.flatMap((entry) => ('user' in entry ? [entry.user] : []))),
@@ -105,17 +125,14 @@ export interface AuthChanges {
  * question of its own.
  */
 export function planAuthChanges(o: Observed): AuthChanges {
-  const { auth } = o.cluster.spec;
   const found = o.auth?.entries ?? [];
-  // While authentication is on, etcd needs the user root.
-  const needed = isAuthOn(o) ? rootEntries : [];
   const isFree = isOfNoAccount(o);
-  const wanted = auth === undefined ? needed : wantedEntries(auth).filter(isFree);
-  const added = auth === undefined ? [] : wanted.filter((entry) => !includesEntry(found, entry));
-  const { made } = currentAuthNotes(o);
+  const wanted = listedEntries(o);
+  const added = wanted.filter((entry) => !includesEntry(found, entry));
+  const managed = managedEntries(o);
   const isOver = (entry: AuthEntry) =>
     entry.kind !== 'Enabled' &&
-    made.some((each) => isSameEntryIgnoringAccess(each, entry)) &&
+    managed.some((each) => isSameEntryIgnoringAccess(each, entry)) &&
     !includesEntry(wanted, entry) &&
     // A permission for the same keys replaces this one.
     !added.some((each) => isSameEntryIgnoringAccess(each, entry));
@@ -124,6 +141,12 @@ export function planAuthChanges(o: Observed): AuthChanges {
     removed: found.filter(isFree).filter(isOver).sort(byRemovalOrder),
     passwords: passwordChanges(o, added).filter(({ user }) => isFree({ kind: 'User', user })),
   };
+}
+
+/** The entries that `spec.auth` asks for, and that no EtcdUser holds. */
+function listedEntries(o: Observed): readonly AuthEntry[] {
+  const { auth } = o.cluster.spec;
+  return auth === undefined ? [] : wantedEntries(auth).filter(isOfNoAccount(o));
 }
 
 /**
@@ -162,17 +185,19 @@ function passwordChanges(o: Observed, added: readonly AuthEntry[]): readonly Pas
   });
 }
 
-/** The operator's record of the users, roles and passwords that it has set, as it is once these changes are made. */
-export function authNotesAfter(o: AuthStateInputs, { added, removed, passwords }: AuthChanges): AuthNotes {
+/** The operator's record of the entries that it manages and the passwords that it has set, after these changes. */
+export function authNotesAfter(o: Observed, { added, removed, passwords }: AuthChanges): AuthNotes {
   const notes = currentAuthNotes(o);
   const isKept = (entry: AuthEntry) =>
     !includesEntry(removed, entry) &&
     (includesEntry(o.auth?.entries ?? [], entry) ||
       includesEntry(added, entry) ||
       (entry.kind === 'Enabled' && wantsAuth(o)));
-  const others = notes.made.filter((entry) => !added.some((each) => isSameEntryIgnoringAccess(each, entry)));
-  const made = [...others, ...added].filter(isKept);
-  const users = (o.cluster.spec.auth === undefined ? [] : specUsersOf(o.cluster.spec.auth)).map(({ user }) => user);
+  const managed = managedEntries(o).filter((entry) => !added.some((each) => isSameEntryIgnoringAccess(each, entry)));
+  const adopted = listedEntries(o).filter((entry) => !includesEntry([...rootEntries, ...managed], entry));
+  const made = [...managed, ...adopted].filter(isKept);
+  // root outlasts `spec.auth`. With its note, its password is replaced when the section returns without that Secret.
+  const users = ['root', ...(o.cluster.spec.auth?.users ?? []).map(({ name }) => name)];
   const before = Object.entries(notes.passwords).filter(
     ([user]) => users.includes(user) && !passwords.some((each) => each.user === user),
   );
@@ -199,7 +224,7 @@ export const wantsAuth = ({ cluster }: Pick<Observed, 'cluster'>): boolean => cl
 
 /**
  * Whether to turn authentication off: the spec says so, or no longer asks for what the operator has turned on. If it
- * was turned on by hand, it stays on.
+ * was turned on by hand, or came with the data of another cluster, it stays on.
  */
 export const shouldDisableAuth = (o: AuthStateInputs): boolean =>
   isAuthOn(o) &&
@@ -234,9 +259,9 @@ export function awaitsAuth(o: AuthStateInputs): boolean {
   return wantsAuth(o) && !isAuthOn(o) && !isOpen && !lacksTLS;
 }
 
-/** Whether the operator manages etcd users: the spec has `auth`, or the operator has added some earlier. */
+/** Whether the operator has work with etcd users: the spec has `auth`, or something of an earlier one is left. */
 export const hasUsers = (o: AuthStateInputs): boolean =>
-  o.cluster.spec.auth !== undefined || currentAuthNotes(o).made.length > 0;
+  o.cluster.spec.auth !== undefined || managedEntries(o).length > 0 || managedListInEtcd(o).length > 0;
 
 // The users and roles that the spec asks for, and the ConfigMap with the notes about them.
 

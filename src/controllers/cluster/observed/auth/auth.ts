@@ -29,9 +29,12 @@ export interface AuthFacts {
 export interface AuthNotes {
   /** The etcd cluster that these notes are about. */
   readonly clusterID: string;
-  /** Entries that the operator has added, or is about to add. It removes no others. */
+  /**
+   * The managed entries: those that the spec has listed, and authentication if the operator has turned it on. The
+   * operator removes no others.
+   */
   readonly made: readonly AuthEntry[];
-  /** Entries that the operator has added, and removed later. A snapshot can bring them back. */
+  /** Entries that the operator has removed. A snapshot can bring them back. */
   readonly former?: readonly AuthEntry[];
   /** By user: the version of the Secret whose password the operator has set last. */
   readonly passwords: Readonly<Record<string, string>>;

@@ -18,6 +18,7 @@ import {
   type AuthChanges,
 } from '../../assess/auth/auth.ts';
 import { isOperatorPasswordSet, needsOperatorPassword } from '../../assess/auth/login.ts';
+import { managedListChanges } from '../../assess/auth/managed-list.ts';
 import { isHealthy, isVoter } from '../../assess/members.ts';
 import { membersToUpdate } from '../../assess/outdated.ts';
 import { currentTLS, wantedTLS } from '../../assess/tls/tls.ts';
@@ -73,7 +74,7 @@ function disableAuthentication(o: Observed, via: string): RuleVerdict | undefine
   ]);
 }
 
-/** Applies the changes of users, roles and passwords, and records them in the notes. */
+/** Applies the changes of users, roles and passwords, and records them in the notes and in etcd's copy of their list. */
 function reconcileUsersAndRoles(o: Observed, via: string): RuleVerdict | undefined {
   const changes = planAuthChanges(o);
   const steps = authChangeSteps(changes, via);
@@ -85,8 +86,9 @@ function reconcileUsersAndRoles(o: Observed, via: string): RuleVerdict | undefin
   const { made } = currentAuthNotes(o);
   const isNoted = planned.made.every((entry) => made.some((each) => deepEqual(each, entry)));
   const before = isNoted ? [] : recordAuthNotes(o, planned);
-  const after = recordAuthNotes(o, authNotesAfter(o, changes));
-  const [first, ...rest] = before.length > 0 ? before : [...steps, ...after];
+  const notes = authNotesAfter(o, changes);
+  const copy = managedListChanges(o, notes.made).map((change) => ({ kind: 'ChangeAuth', via, ...change }) as const);
+  const [first, ...rest] = before.length > 0 ? before : [...steps, ...recordAuthNotes(o, notes), ...copy];
   if (first === undefined) return undefined;
   const message =
     names === ''

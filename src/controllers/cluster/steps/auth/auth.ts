@@ -73,7 +73,7 @@ export const authSteps: StepDefinitions<AuthStep> = {
   },
   NoteAuth: {
     execute: ({ kube }, _, { notes, uid }) => createOrApply(kube, configMapKind, notes, uid),
-    describe: ({ notes }) => `notes in ConfigMap ${notes.metadata?.name ?? ''} what it adds to etcd`,
+    describe: ({ notes }) => `notes in ConfigMap ${notes.metadata?.name ?? ''} which users of etcd it manages`,
     target: authTarget,
   },
 };

@@ -201,15 +201,15 @@ describe('what others made', () => {
     { kind: 'UserRole', user: 'ops', role: 'reader' },
   ] as const;
 
-  test('stays, and only what the operator has added is removed', async () => {
+  test('stays, unless the spec has listed it', async () => {
     await running();
-    await addAuthByHand(env, ...theirs);
+    await addAuthByHand(env, ...theirs, ...entriesOfApp);
     await putPassword(env, 'secret');
     const listed = { name: 'ops', roles: ['writer'], certificate: false };
     await editSpec(env, { auth: authSpec({ users: [...(authSpec().users ?? []), listed] }) });
     await untilSettled(env, both);
     expect(await authEntriesIn(env)).toContain('UserRole ops writer');
-    await editSpec(env, { auth: authSpec({ roles: [], users: [] }) });
+    await editSpec(env, { auth: authSpec({ roles: [], users: [{ ...listed, roles: [] }] }) });
     await untilSettled(env, both);
     expect(await authEntriesIn(env)).toEqual(['Enabled', ...theirs.map(formatAuthEntry)].sort());
   });

@@ -2,7 +2,9 @@
 // restarts.
 import { expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../../src/controllers/cluster/assess/auth/auth.ts';
+import { managedListChanges } from '../../../../../../src/controllers/cluster/assess/auth/managed-list.ts';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
+import { observed } from '../../../../../support/builders/observed.ts';
 import type { AuthChange } from '../../../../../support/fakes/raft-log.ts';
 import { tlsSpec } from '../../../../../support/loop/certificates.ts';
 import { namesIn, promoteStandby, standbySpec, statusIn } from '../../../../../support/loop/standbys.ts';
@@ -18,6 +20,8 @@ const entries = [...rootEntries, ...entriesOfApp, { kind: 'Enabled' } as const];
 const passwords = { root: btoa('of root'), app: btoa('of the app') };
 const ofSource: readonly AuthChange[] = [
   ...entries.map((entry) => ({ entry, isWanted: true })),
+  // The source has managed the user, and the new spec does not list it.
+  ...managedListChanges(observed(), entriesOfApp),
   ...Object.entries(passwords).map(([user, password]) => ({ user, password })),
 ];
 const auth = { enabled: true, rootPasswordSecret: { name: 'old', key: 'password' } };

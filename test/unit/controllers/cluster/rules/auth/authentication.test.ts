@@ -1,6 +1,7 @@
 // What the operator says about users and authentication.
 import { expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../../src/controllers/cluster/assess/auth/auth.ts';
+import { managedListChanges } from '../../../../../../src/controllers/cluster/assess/auth/managed-list.ts';
 import { authenticationRule } from '../../../../../../src/controllers/cluster/rules/auth/authentication.rule.ts';
 import type { AuthEntry } from '../../../../../../src/etcd/auth.ts';
 import {
@@ -42,7 +43,8 @@ const restored =
     return { ...withStatus({ recoveries })(o), authNotes };
   };
 
-const all = [...rootEntries, ...entriesOfApp];
+const listOfApp = managedListChanges(observed(), entriesOfApp).map(({ entry }) => entry);
+const all = [...rootEntries, ...entriesOfApp, ...listOfApp];
 const wanted = withSpec({ auth: authSpec() });
 const https = members(...['a', 'b', 'c'].map((short) => member(short, voter(), secure)));
 
@@ -59,14 +61,14 @@ test('a password that 0.1.0 has set without its line break is set so again after
     },
   });
   const verdict = authenticationRule.decide(
-    observed(wanted, https, withLineBreak, restored(all, [], { app: 'uid/1' })),
+    observed(wanted, https, withLineBreak, restored(entriesOfApp, [], { app: 'uid/1' })),
   );
   expect(verdict).toMatchObject({ steps: [{ kind: 'SetPassword', isTrimmed: true }, { kind: 'NoteAuth' }] });
 });
 
 testRuleTable(authenticationRule, {
   'a cluster without users': { given: observed() },
-  'users that others made': { given: observed(inEtcd([...all, { kind: 'Enabled' }])) },
+  'users that others made': { given: observed(inEtcd([...rootEntries, ...entriesOfApp, { kind: 'Enabled' }])) },
   'etcd does not answer': {
     given: observed(wanted),
     expected: later,
@@ -76,8 +78,12 @@ testRuleTable(authenticationRule, {
     given: observed(wanted, https, inEtcd([])),
     expected: { kind: 'act', reason: 'ChangingUsers', steps: ['NoteAuth authentication'] },
   },
-  'then they are created, and their passwords are noted last': {
-    given: observed(wanted, https, inEtcd(rootEntries), noted(all, {})),
+  'listed users that others made are noted too': {
+    given: observed(wanted, https, inEtcd([...rootEntries, ...entriesOfApp]), noted([])),
+    expected: { kind: 'act', reason: 'ChangingUsers', steps: ['NoteAuth authentication'] },
+  },
+  'then they are created, and their passwords are noted, and etcd gets their list': {
+    given: observed(wanted, https, inEtcd(rootEntries), noted(entriesOfApp, {})),
     expected: {
       kind: 'act',
       reason: 'ChangingUsers',
@@ -85,6 +91,7 @@ testRuleTable(authenticationRule, {
         ...entriesOfApp.map(() => 'ChangeAuth authentication'),
         'SetPassword authentication',
         'NoteAuth authentication',
+        ...listOfApp.map(() => 'ChangeAuth authentication'),
       ],
     },
   },
@@ -98,7 +105,11 @@ testRuleTable(authenticationRule, {
     expected: {
       kind: 'act',
       reason: 'ChangingUsers',
-      steps: [...entriesOfApp.map(() => 'ChangeAuth authentication'), 'NoteAuth authentication'],
+      steps: [
+        ...entriesOfApp.map(() => 'ChangeAuth authentication'),
+        'NoteAuth authentication',
+        'ChangeAuth authentication',
+      ],
     },
   },
   'an upgrade comes first': {
@@ -106,7 +117,7 @@ testRuleTable(authenticationRule, {
       wanted,
       members(member('a', voter()), member('b', voter(), latched({ version: '3.4.31' })), member('c', voter())),
       inEtcd(all),
-      noted(all, { app: 'uid/0' }),
+      noted(entriesOfApp, { app: 'uid/0' }),
     ),
     expected: later,
     printed: true,
@@ -117,26 +128,30 @@ testRuleTable(authenticationRule, {
     printed: true,
   },
   'the spec has users, and no client TLS': {
-    given: observed(withSpec({ auth: authSpec({ enabled: false }) }), inEtcd(all), noted(all, { app: 'uid/0' })),
+    given: observed(
+      withSpec({ auth: authSpec({ enabled: false }) }),
+      inEtcd(all),
+      noted(entriesOfApp, { app: 'uid/0' }),
+    ),
     expected: { kind: 'stalled', reason: 'PasswordsNeedTLS', holds: [] },
   },
   'a Secret does not exist': {
-    given: observed(wanted, inEtcd(all, {}), noted(all, {})),
+    given: observed(wanted, inEtcd(all, {}), noted(entriesOfApp, {})),
     expected: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
     commands: ['kubectl -n prod create secret generic login --from-literal=password=PASSWORD'],
   },
   'a Secret has no such key': {
-    given: observed(wanted, inEtcd([...all, { kind: 'Enabled' }], { 'login/password': '' }), noted(all, {})),
+    given: observed(wanted, inEtcd([...all, { kind: 'Enabled' }], { 'login/password': '' }), noted(entriesOfApp, {})),
     expected: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
     commands: ['kubectl -n prod patch secret login -p \'{"stringData":{"password":"PASSWORD"}}\''],
   },
   'some members have no TLS yet': {
-    given: observed(wanted, withSpec({ tls: tlsSpec('Allow', 'Disabled') }), inEtcd(all), noted(all)),
+    given: observed(wanted, withSpec({ tls: tlsSpec('Allow', 'Disabled') }), inEtcd(all), noted(entriesOfApp)),
     expected: later,
     printed: true,
   },
   'all users exist, and the cluster keeps http': {
-    given: observed(wanted, inEtcd(all), noted(all)),
+    given: observed(wanted, inEtcd(all), noted(entriesOfApp)),
     expected: { kind: 'stalled', reason: 'PasswordsNeedTLS', holds: [] },
   },
   'authentication was turned on by hand, and auth does not say enabled': {
@@ -147,11 +162,16 @@ testRuleTable(authenticationRule, {
       withSpec({ auth: authSpec({ enabled: false }) }),
       https,
       inEtcd([...all, { kind: 'Enabled' }]),
-      noted(all),
+      noted(entriesOfApp),
     ),
     expected: { kind: 'act', reason: 'SwitchingAuthentication', steps: ['ChangeAuth authentication'] },
   },
   'everything is as the spec says': {
-    given: observed(wanted, https, inEtcd([...all, { kind: 'Enabled' }]), noted([...all, { kind: 'Enabled' }])),
+    given: observed(
+      wanted,
+      https,
+      inEtcd([...all, { kind: 'Enabled' }]),
+      noted([...entriesOfApp, { kind: 'Enabled' }]),
+    ),
   },
 });
