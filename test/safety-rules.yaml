@@ -142,6 +142,14 @@ test/unit/controllers/cluster/loop/auth/managed-users.test.ts:
   - a user that was removed after the last snapshot does not return with fromBackup
   - no other restore into a new cluster removes a user that the spec has never listed
   - no recovery turns authentication off, or removes root
+test/unit/controllers/cluster/loop/auth/revocation.test.ts:
+  - open watches end after a user has lost read access
+  - a revocation is recorded before etcd applies it
+  - a member whose watches are unknown restarts after a revocation
+  - a watch counts as that of the recorder only while the recorder follows the cluster
+  - revocations restart members at most once a day, and only in a maintenance window
+test/contract/history/history-watch-streams.test.ts:
+  - the operator counts no more watch streams as those of the recorder than it has
 test/unit/controllers/cluster/loop/auth/operator-login.test.ts:
   - members ask for certificates until the operator has its password
   - a user _operator of others never gets the role root with its password

@@ -85,6 +85,11 @@ export interface MemberMetrics {
   readonly raftSnapshots?: number;
   /** Bytes that this process has appended to its WAL (`etcd_disk_wal_write_bytes_total`). */
   readonly walWrittenBytes?: number;
+  /**
+   * Open watch streams (`etcd_debugging_mvcc_watch_stream_total`). One stream can have many watches, and no watch is
+   * without a stream.
+   */
+  readonly watchStreams?: number;
   /** The latest revision of the member. */
   readonly revision?: number;
   /** The member has deleted older values up to this revision. -1: none yet. */

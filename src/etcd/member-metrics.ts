@@ -145,6 +145,7 @@ export function parseMemberMetrics(page: string): ParsedMemberMetrics {
     ...withoutUndefined({
       raftSnapshots: metricValue(metrics, 'etcd_debugging_snap_save_total_duration_seconds_count'),
       walWrittenBytes: metricValue(metrics, 'etcd_disk_wal_write_bytes_total'),
+      watchStreams: metricValue(metrics, 'etcd_debugging_mvcc_watch_stream_total'),
       revision: metricValue(metrics, 'etcd_debugging_mvcc_current_revision'),
       compactRevision: metricValue(metrics, 'etcd_debugging_mvcc_compact_revision'),
       compactions: parseCompactionCounts(metrics),

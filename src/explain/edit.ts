@@ -1,4 +1,5 @@
 // What an edit of an EtcdCluster would do, before the edit is applied. Pure.
+import { isAuthOn, wantsAuth } from '../controllers/cluster/assess/auth/auth.ts';
 import { clusterName } from '../controllers/cluster/assess/identity.ts';
 import { isHealthy } from '../controllers/cluster/assess/members.ts';
 import { withEffectiveSize } from '../controllers/cluster/observed/grown-size.ts';
@@ -26,7 +27,7 @@ export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): st
   const fields = changedFields(before.cluster.spec, o.cluster.spec);
   if (fields.length === 0) return `${namespace}/${name}: this edit changes nothing in the spec.\n`;
   const found = forecast(o);
-  const follows = found === undefined ? forecastStandbyEdit(o) : formatForecast(found);
+  const follows = found === undefined ? forecastStandbyEdit(o) : formatForecast(found, canRevoke(o, fields));
   const sections = [
     [`${namespace}/${name}: this edit changes`, ...indented(formatTable(fields))],
     ...(follows.length === 0 ? [] : [['What follows', ...indented(follows)]]),
@@ -74,7 +75,7 @@ function formatValue(value: unknown): string {
 const maxValueLength = 40;
 
 /** The predicted effects of a spec edit on the members, as sentences. */
-function formatForecast(found: Forecast): readonly string[] {
+function formatForecast(found: Forecast, isRevocationPossible: boolean): readonly string[] {
   const { joining, leaving, growing, resized, notResized, replaced, restarted, times } = found;
   const order = restarted.length === 1 ? '' : ', one at a time, the leader last';
   return [
@@ -105,9 +106,16 @@ function formatForecast(found: Forecast): readonly string[] {
       resized.length > 0,
       'A member still gets a new Pod if Kubernetes refuses, its node has no room, or a lower memory limit is too tight.',
     ),
-    ...lineIf(replaced.length + restarted.length + resized.length === 0, 'No member restarts.'),
+    ...lineIf(
+      replaced.length + restarted.length + resized.length === 0,
+      isRevocationPossible ? 'If a user loses read access, members with open watches restart.' : 'No member restarts.',
+    ),
   ];
 }
+
+/** Whether the changed fields, as `changedFields` gives them, decide who can read which keys. */
+const canRevoke = (o: Observed, fields: readonly (readonly string[])[]): boolean =>
+  isAuthOn(o) && wantsAuth(o) && fields.some(([path = '']) => /^spec\.auth\.(?:users|roles|delegations)$/.test(path));
 
 /** The sentence as one line of output if the condition holds, otherwise no line. */
 const lineIf = (isSo: boolean, sentence: string): readonly string[] => (isSo ? [sentence] : []);

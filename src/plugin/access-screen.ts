@@ -73,6 +73,7 @@ const bypassReasons: readonly string[] = [
   'ReadsLeak',
   'WatchesLeak',
   'GatewayHasRights',
+  'RevocationPending',
 ] satisfies readonly Reason[];
 
 /** The section NOT ENFORCED: warnings that users can do more than their permissions say. */

@@ -3917,6 +3917,36 @@ spec:
                       description: "Authentication is on: each client needs a user."
                   required:
                     - enabled
+                revocation:
+                  description: Members restart after a user has lost read access, because etcd checks a watch only when it opens. Absent if no such restart is pending, and none has begun in the last day.
+                  type: object
+                  properties:
+                    waitingPods:
+                      type: array
+                      maxItems: 32
+                      description: The Pods that can have a watch of a revoked user, and wait for the next rollout.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 64
+                        description: The UID of a Pod.
+                    sinceTime:
+                      type: string
+                      format: date-time
+                      description: The time of the first revocation that waits.
+                    restartingPods:
+                      type: array
+                      maxItems: 32
+                      description: The Pods that the current rollout has still to restart.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 64
+                        description: The UID of a Pod.
+                    restartTime:
+                      type: string
+                      format: date-time
+                      description: When the last rollout for a revocation began. The next one is at least a day later.
                 tenants:
                   description: EtcdUsers of other namespaces. Absent if there were none since the CA was last replaced.
                   type: object

@@ -125,6 +125,9 @@ export interface HistoryState {
   readonly trouble?: { readonly reason: RecorderErrorReason; readonly message: string };
 }
 
+/** The watch streams of a recorder at the member that it follows: one with its watch, and one for keepalive pings. */
+export const recorderWatchStreams = 2;
+
 /** Five minutes. */
 export const linesPerSnapshotList = 60;
 

@@ -118,6 +118,10 @@ export const warningReasons = {
     'A password in a Secret ends with a line break. Some clients send the line break and others do not, so only some can log in.',
     'Write the password without the line break, for example with `--from-literal` instead of `--from-file`.',
   ),
+  RevocationPending: warning(
+    'A user has lost read access, but its open watches get new values until their members restart.',
+    'Wait: the members restart in a maintenance window, at most once a day. Or restart them now with the command in `action`.',
+  ),
   UsersKeepAccess: warning(
     'While the cluster is paused or hibernated, the operator removes no user of an EtcdUser from etcd.',
     'To end the access of a deleted EtcdUser, end the pause, or set `spec.size` above 0.',

@@ -9,6 +9,7 @@ import { messages } from './messages.ts';
 import { phases, type Phase } from './phases.ts';
 import { rebalanceStatusSchema } from './placement.ts';
 import { progressSchema } from './progress.ts';
+import { revocationStatusSchema } from './revocation.ts';
 import {
   highestRaftIndexSchema,
   highestRevisionSchema,
@@ -287,6 +288,7 @@ export const clusterStatusSchema = object(
     backup: Type.Optional(backupStatusSchema),
     tls: Type.Optional(tlsStatusSchema),
     auth: Type.Optional(authStatusSchema),
+    revocation: Type.Optional(revocationStatusSchema),
     tenants: Type.Optional(tenantsStatusSchema),
     networkPolicy: Type.Optional(text('Name of the NetworkPolicy that the operator has created, or creates now.')),
     ...certificateTimeFields,

@@ -102,6 +102,18 @@ export function authContract(name: string, prepare: () => Promise<AuthGround>): 
       await all.etcd.changeAuthentication(at, { kind: 'Role', role: managedListRole }, false);
     });
 
+    test('the metrics count watch streams, and a member has none of its own', async () => {
+      const streams = async () => (await all.etcd.metrics(at)).watchStreams;
+      expect(await streams()).toBe(0);
+      if (all.accepts === undefined) return;
+      const closing = new AbortController();
+      const body = JSON.stringify({ create_request: { key: base64('a') } });
+      await fetch(`http://${at.host}:2379/v3/watch`, { method: 'POST', body, signal: closing.signal });
+      expect(await streams()).toBe(1);
+      closing.abort();
+      while ((await streams()) !== 0) await all.env.tick();
+    });
+
     test('each entry is there after it was added', async () => {
       await add(...rootEntries, role, reads, everything, user, userRole);
       expect(await found()).toEqual(new Set([...rootEntries, role, reads, everything, user, userRole]));

@@ -98,6 +98,7 @@ export const metricsOf = (run: RunningMember, connected: readonly RunningMember[
   probes: [],
   ...withoutUndefined({ clusterVersion: clusterVersionOf(run.log) }),
   raftSnapshots: run.snapshots,
+  watchStreams: run.watchStreams ?? 0,
   revision: Number(revisionOf(run.log)),
   compactRevision: Number(lastCompacted(run.log)),
   compactions: {

@@ -116,6 +116,11 @@ export class FakeEtcd implements Etcd {
   readonly isRunning = (host: string): boolean => this.#raft.running.has(host);
   readonly logOf = (host: string): readonly LogEntry[] => this.#raft.running.get(host)?.log ?? [];
 
+  /** Gives the process on a host so many open watch streams. */
+  setWatchStreams(host: string, count: number): void {
+    this.#process({ host, serverName: host }).watchStreams = count;
+  }
+
   /** Empties a disk, also under a running process, which goes on until it is stopped. */
   wipe(disk: FakeDisk): void {
     disk.identity = undefined;

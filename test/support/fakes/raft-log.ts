@@ -77,6 +77,8 @@ export interface RunningMember extends Identity {
   fed: number;
   /** Raft snapshots that this process has written. */
   snapshots: number;
+  /** Open watch streams of clients. They end with the process. */
+  watchStreams?: number;
   /** How long its log was when the process started. */
   readonly startedAt: number;
 }

@@ -44,6 +44,7 @@ import {
   type LabelledObjects,
 } from './kube.ts';
 import { observeOperatorSecret } from './auth/login.ts';
+import { observeWatches } from './auth/watches.ts';
 import { observeNetworkPolicy } from './network-policy.ts';
 import { observePanics, withPanics } from './panics.ts';
 import { observeSnapshotAgents } from './snapshot-agents.ts';
@@ -124,6 +125,7 @@ export async function observeCluster(
       ...left,
       ...progress,
       ...lookups,
+      ...(await observeWatches(sources.etcd, observation.asked, compared, context.last?.watches)),
       ...(await observeMissingVariable(sources.kube, compared, labelled.pods)),
     };
     const agents = await observeSnapshotAgents(sources.kube, observed);

@@ -14,6 +14,7 @@ import type {
 import type { AuthFacts, StoredAuthNotes } from './auth/auth.ts';
 import type { GrantFacts } from './auth/grants.ts';
 import type { OperatorSecretFacts } from './auth/login.ts';
+import type { WatchFacts } from './auth/watches.ts';
 import type { Certificates } from './certificates.ts';
 import type { StorageClassFacts } from './claim.ts';
 import type { Sample } from './degraded.ts';
@@ -60,7 +61,7 @@ export interface Observed extends ClockReading {
   readonly certificates?: Certificates;
   /** Absent while etcd does not answer, and for clusters that have neither users nor TLS. */
   readonly auth?: AuthFacts;
-  /** Absent until the operator has created a user. */
+  /** Absent until the operator manages a user. */
   readonly authNotes?: StoredAuthNotes;
   /**
    * The Secret with the password of the operator. Absent if it does not exist, and for clusters with client
@@ -71,6 +72,8 @@ export interface Observed extends ClockReading {
   readonly collectorCA?: { readonly name: string; readonly at: number; readonly isUsable: boolean };
   /** Absent for a cluster that has nothing to do with EtcdUsers. */
   readonly grants?: GrantFacts;
+  /** Only while a revocation waits for the restart of members. */
+  readonly watches?: WatchFacts;
   readonly services: readonly Service[];
   /** Of the client Service. Absent while it selects no Ready Pod, and if the read has failed. */
   readonly endpoints?: EndpointFacts;

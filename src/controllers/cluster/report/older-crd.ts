@@ -7,7 +7,7 @@ export function withoutNewestFields(status: EtcdClusterStatus): EtcdClusterStatu
   const older = structuredClone(status);
   deleteFields(older.members ?? [], 'heldBackBy');
   deleteFields([older.tls], 'previousPeerMode', 'previousClientMode');
-  deleteFields([older], 'certificateRenewalDeadline', 'deferredSpecHash', 'recordedStorage');
+  deleteFields([older], 'certificateRenewalDeadline', 'deferredSpecHash', 'recordedStorage', 'revocation');
   return older;
 }
 

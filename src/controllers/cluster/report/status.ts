@@ -30,6 +30,7 @@ import { memberSelector } from '../desired/services.ts';
 import { grownSizeOf } from '../observed/grown-size.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
+import { revocationStatusOf } from '../rules/auth/revocation.report.ts';
 import { highestSeen, quorumLossStatusOf, recoveriesOf } from '../rules/outages/quorum-loss.report.ts';
 import { quorumOutageOf } from '../rules/outages/quorum.rule.ts';
 import { downgradeStatusOf } from '../rules/rollout/downgrade.rule.ts';
@@ -57,6 +58,7 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     phase: clusterPhaseOf(o, plan, failure),
     ...tlsStatus(o),
     auth: authStatus(o),
+    revocation: revocationStatusOf(o, [...stepsOf(plan), ...(plan.quietAct?.steps ?? [])]),
     tenants: tenantsStatus(o),
     networkPolicy: networkPolicyStatus(o, plan),
     ...versionFields(o),

@@ -21,6 +21,7 @@ import { isStartAwaited, uncomparedVoters } from '../assess/integrity/starts.ts'
 import { grantWarnings } from '../rules/auth/grants.ts';
 import { isolationWarnings } from '../rules/auth/isolation.report.ts';
 import { lineBreakWarnings, unusablePasswordWarnings } from '../rules/auth/passwords.ts';
+import { revocationWarning } from '../rules/auth/revocation.report.ts';
 import { formerTenantsWarning } from '../rules/auth/tenants.ts';
 import { degradedMemberWarnings, slowClusterWarning } from '../rules/degraded/degraded.report.ts';
 import { addressWarnings } from '../rules/network/addresses.report.ts';
@@ -43,6 +44,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   lateSourceWritesWarning,
   noClientServiceWarning,
   startedEmptyWarning,
+  revocationWarning,
   clockSkewWarning,
   proxyWarning,
   walWarning,

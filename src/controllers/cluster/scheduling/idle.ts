@@ -75,6 +75,8 @@ const watchedFields: ReadonlySet<string> = new Set<keyof Observed>([
   'usableZones',
   // Large values change the size of the database, which ends the idle period.
   'wal',
+  // The next full reconcile counts them again, and always before a member restarts for them.
+  'watches',
 ]);
 
 /** Whether every change to this observation would be noticed. No watch reports a Pod or a Service without labels. */

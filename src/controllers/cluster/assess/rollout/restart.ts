@@ -1,5 +1,6 @@
 // A restart without a change of the spec: each Pod that is older than the request is replaced. EtcdOperations ask for
-// it, and the switch to authentication. So the creation time of a Pod is all that the operator has to remember.
+// it, and the switch to authentication. So the creation time of a Pod is all that the operator has to remember. A
+// revocation spares members without watches, so it names its Pods.
 // Or a member gives space back to its disk. Pure.
 // Why nothing else is remembered: docs/decisions/0010-operations-and-windows.md
 import { defragmentsAtStart } from '../../../../etcd/arguments.ts';
@@ -24,17 +25,26 @@ export const isRestartDue = (o: RestartInputs, m: ObservedMember): boolean =>
   isRestartRequested(o, m) || (isDefragmentationDue(o, m) && defragmentsByRestart(o, m));
 
 /**
- * Whether the Pod of a voter is older than the latest Restart operation, or than the switch to authentication. Watches
- * that were open before that switch have no user, and see all keys until their member restarts. A request that is dated
- * in the future does not count: no new Pod would be younger.
+ * Whether the Pod of a voter is older than the latest Restart operation or the switch to authentication, or a
+ * revocation names it. etcd checks a watch only when it opens, so it keeps its access until its member restarts. A
+ * request that is dated in the future does not count: no new Pod would be younger.
  */
 export function isRestartRequested(o: RestartInputs, m: ObservedMember): boolean {
   const { createdAt } = m.pod ?? {};
   if (!isVoter(m) || createdAt === undefined) return false;
-  const { switchedAt = 0 } = (isAuthOn(o) ? o.authNotes : undefined) ?? {};
-  if (!isCreatedAfter(createdAt, latestPastTime(o.now, switchedAt))) return true;
+  if (mustEndWatches(o, m, createdAt)) return true;
   return o.restart !== undefined && !isInFuture(o.restart.at, o.now) && !isDoneSince(createdAt, o.restart.at, o.now);
 }
+
+function mustEndWatches(o: RestartInputs, { pod }: ObservedMember, createdAt: number): boolean {
+  const { switchedAt = 0 } = (isAuthOn(o) ? o.authNotes : undefined) ?? {};
+  return (
+    podsOfRevocation(o).some((uid) => uid === pod?.uid) || !isCreatedAfter(createdAt, latestPastTime(o.now, switchedAt))
+  );
+}
+
+const podsOfRevocation = ({ cluster }: Pick<Observed, 'cluster'>): readonly string[] =>
+  cluster.status?.revocation?.restartingPods ?? [];
 
 /**
  * Whether the policy calls for a defragmentation of this voter. Only while changes are allowed. A full database does
@@ -64,8 +74,8 @@ export const formatRestartReason = (o: RestartInputs, members: readonly Observed
     : `With a restart, ${formatMemberNames(members)} can give unused space back to the disk.`;
 
 /** Names who requests the restart of members, to begin a sentence: `EtcdOperation a asks`, or `spec.auth asks`. */
-export function formatRestartRequester({ restart }: Pick<Observed, 'restart'>): string {
-  const names = restart?.operations ?? [];
-  if (names.length === 0) return 'spec.auth asks';
+export function formatRestartRequester(o: Pick<Observed, 'cluster' | 'restart'>): string {
+  const names = o.restart?.operations ?? [];
+  if (names.length === 0) return podsOfRevocation(o).length > 0 ? 'status.revocation asks' : 'spec.auth asks';
   return names.length === 1 ? `EtcdOperation ${names.join()} asks` : `EtcdOperations ${formatList(names)} ask`;
 }

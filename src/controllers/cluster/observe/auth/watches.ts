@@ -1,0 +1,34 @@
+// Counts the watch streams of the voters, while a revocation waits for their restart.
+import { recorderWatchStreams } from '../../../../agent/protocol/record-task.ts';
+import { toEtcdEndpoint, type MemberTarget } from '../../../../etcd/endpoint.ts';
+import type { Etcd } from '../../../../etcd/etcd.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
+import { healthyVoters, voterCount } from '../../assess/members.ts';
+import type { WatchFacts } from '../../observed/auth/watches.ts';
+import type { Observed } from '../../observed/observed.ts';
+
+/**
+ * Asks only voters that have just answered a linearizable read. They have applied the revocation, so they refuse each
+ * watch that opens after the count.
+ */
+export async function observeWatches(
+  etcd: Etcd,
+  asked: readonly MemberTarget[],
+  o: Observed,
+  last: WatchFacts | undefined,
+): Promise<Pick<Observed, 'watches'>> {
+  if (o.cluster.status?.revocation?.waitingPods === undefined) return {};
+  const targets = asked.filter(({ name }) => healthyVoters(o).some((m) => m.name === name));
+  const answers = await Promise.all(
+    targets.map(async (target) => {
+      // A NetworkPolicy can block the port of the metrics. The member then counts as watched.
+      const metrics = await etcd.metrics(toEtcdEndpoint(target), 'withoutVersion').catch(() => undefined);
+      return metrics?.watchStreams === undefined ? [] : [[target.name, metrics.watchStreams] as const];
+    }),
+  );
+  const streams = Object.fromEntries(answers.flat());
+  const counts = Object.values(streams);
+  const open = counts.filter((count) => count !== 0);
+  const isLikeRecorder = counts.length === voterCount(o) && deepEqual(open, [recorderWatchStreams]);
+  return { watches: isLikeRecorder ? { streams, likeRecorderSince: last?.likeRecorderSince ?? o.now } : { streams } };
+}

@@ -1,0 +1,65 @@
+// Whether changes of users and roles take read access away. When in doubt, they do. Pure.
+import {
+  operatorUser,
+  rangeOfPrefix,
+  type AuthChange,
+  type AuthEntry,
+  type AuthKeyRange,
+} from '../../../../etcd/auth.ts';
+import { isRangeCovered } from '../../../../etcd/ranges.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
+import { keyRangeID, type PermissionEntry } from '../../assess/auth/auth.ts';
+
+/**
+ * Whether a user can read fewer keys after these changes. `found` has only some users of etcd, so a role that allows
+ * less counts also if none of them has it. The operator's own user does not count.
+ */
+export function revokesReadAccess(found: readonly AuthEntry[], changes: readonly AuthChange[]): boolean {
+  const after = changes.reduce(applyChange, found);
+  return changes.some(({ entry }) => {
+    if (entry.kind === 'Enabled') return false;
+    if (!('user' in entry)) return !areCovered(readableBy(found, entry.role), readableBy(after, entry.role));
+    const kept = rolesOf(after, entry.user);
+    const lost = rolesOf(found, entry.user).filter((role) => !kept.includes(role));
+    const readable = kept.flatMap((role) => readableBy(after, role));
+    return (
+      entry.user !== operatorUser &&
+      !areCovered(
+        lost.flatMap((role) => possiblyReadableBy(found, role)),
+        readable,
+      )
+    );
+  });
+}
+
+const areCovered = (ranges: readonly AuthKeyRange[], others: readonly AuthKeyRange[]): boolean =>
+  ranges.every((range) => isRangeCovered(range, others));
+
+const rolesOf = (entries: readonly AuthEntry[], user: string): readonly string[] =>
+  entries.flatMap((entry) => (entry.kind === 'UserRole' && entry.user === user ? entry.role : []));
+
+const permissionsOf = (entries: readonly AuthEntry[], role: string): readonly PermissionEntry[] =>
+  entries.flatMap((entry) => (entry.kind === 'Permission' && entry.role === role ? entry : []));
+
+const allKeys = rangeOfPrefix('');
+
+const readableBy = (entries: readonly AuthEntry[], role: string): readonly AuthKeyRange[] =>
+  role === 'root' ? [allKeys] : permissionsOf(entries, role).filter(({ access }) => access !== 'Write');
+
+/** The operator does not read the permissions of a role that somebody has granted by hand. */
+const possiblyReadableBy = (entries: readonly AuthEntry[], role: string): readonly AuthKeyRange[] =>
+  permissionsOf(entries, role).length === 0 ? [allKeys] : readableBy(entries, role);
+
+function applyChange(entries: readonly AuthEntry[], { entry, isWanted }: AuthChange): readonly AuthEntry[] {
+  if (!isWanted) return entries.filter((each) => !isRemovedWith(each, entry));
+  return [...entries.filter((each) => entry.kind !== 'Permission' || !isRemovedWith(each, entry)), entry];
+}
+
+/** etcd removes all that names a removed user or role, and a permission whatever it allows. */
+function isRemovedWith(each: AuthEntry, removed: AuthEntry): boolean {
+  if (removed.kind === 'User') return 'user' in each && each.user === removed.user;
+  if (removed.kind === 'Role') return 'role' in each && each.role === removed.role;
+  return removed.kind === 'Permission' && each.kind === 'Permission'
+    ? each.role === removed.role && keyRangeID(each) === keyRangeID(removed)
+    : deepEqual(each, removed);
+}

@@ -1,0 +1,138 @@
+// `status.revocation`, and its warning. etcd checks a watch only when it opens, so members restart after a user has
+// lost read access. The status is written before the act, so no revocation goes unrecorded. Pure.
+// Danger avoided: a revoked user keeps getting new values, or a tenant restarts the members again and again.
+// Why the status has this, and how watches are counted: docs/decisions/0017-users.md
+import type { EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
+import type { AuthChange } from '../../../../etcd/auth.ts';
+import { windowsClosedAt } from '../../../../crd/helpers/windows.ts';
+import { clockSkewToleranceMs, latestPastTime, parseTimeMs, rfc3339, sinceOrNow } from '../../../../values/time.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { accountsOf } from '../../assess/auth/accounts.ts';
+import { isAuthOn } from '../../assess/auth/auth.ts';
+import { formatMemberNames, voters } from '../../assess/members.ts';
+import { isPaused } from '../../assess/wanted.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { Step } from '../../steps/step.ts';
+import { revokesReadAccess } from './read-access.ts';
+import { etcdc } from '../shared/commands.ts';
+import type { Warning } from '../shared/warning.ts';
+
+type RevocationStatus = NonNullable<EtcdClusterStatus['revocation']>;
+
+/** The least time between two rollouts for revocations. */
+const restartIntervalMs = 24 * 3_600_000;
+
+/** Revocations often come together, as when a namespace is deleted. Those within this time share one rollout. */
+const collectMs = 30_000;
+
+/** The recorder of an idle cluster stores once a minute, and its state is published once a minute. */
+const recorderProofMs = 180_000;
+
+/** `steps`: all that this reconcile executes. */
+export function revocationStatusOf(o: Observed, steps: readonly Step[]): RevocationStatus | undefined {
+  const before = o.cluster.status?.revocation;
+  const waiting = isRevocation(o, steps) ? voters(o) : waitingMembers(o);
+  const sinceTime = sinceOrNow(before?.sinceTime, o.now);
+  if (waiting.length > 0 && canRestartNow(o, sinceTime))
+    return withoutUndefined<RevocationStatus>({
+      restartingPods: podUIDsOf([...restartingMembers(o), ...waiting]),
+      restartTime: rfc3339(o.now),
+    });
+  const status = withoutUndefined<RevocationStatus>({
+    waitingPods: podUIDsOf(waiting),
+    sinceTime: waiting.length === 0 ? undefined : sinceTime,
+    restartingPods: podUIDsOf(restartingMembers(o)),
+    restartTime: o.now < nextRestartAt(o) ? before?.restartTime : undefined,
+  });
+  return Object.keys(status).length === 0 ? undefined : status;
+}
+
+function podUIDsOf(members: readonly ObservedMember[]): string[] | undefined {
+  const uids = new Set(members.flatMap(({ pod }) => pod?.uid ?? []));
+  return uids.size === 0 ? undefined : [...uids].sort();
+}
+
+/** Whether the steps take read access from a user of `spec.auth` or from an EtcdUser. */
+function isRevocation(o: Observed, steps: readonly Step[]): boolean {
+  if (!isAuthOn(o)) return false;
+  const ofSpec = steps.filter((step) => step.kind === 'ChangeAuth');
+  const ofAccounts = steps.flatMap((step) => (step.kind === 'ChangeAccount' ? step : []));
+  return (
+    revokesReadAccess(o.auth?.entries ?? [], ofSpec) ||
+    ofAccounts.some(({ uid, changes }) => {
+      const found = accountsOf(o).flatMap((account) => (account.uid === uid ? (account.found ?? []) : []));
+      // An account loses its access with its role. A user that goes alone has only had the former password.
+      const ofRoles = changes.filter(
+        (change): change is AuthChange => 'entry' in change && change.entry.kind !== 'User',
+      );
+      return revokesReadAccess(found, ofRoles);
+    })
+  );
+}
+
+/** Without authentication, every client can read all keys anyway. */
+const membersWithPods = (o: Observed, uids: readonly string[] = []): readonly ObservedMember[] =>
+  isAuthOn(o) ? o.members.filter(({ pod }) => pod !== undefined && uids.includes(pod.uid)) : [];
+
+const restartingMembers = (o: Observed): readonly ObservedMember[] =>
+  membersWithPods(o, o.cluster.status?.revocation?.restartingPods);
+
+/** The members that can still have a watch from before a revocation, and whose restart is not requested yet. */
+const waitingMembers = (o: Observed): readonly ObservedMember[] =>
+  isOnlyRecorderWatching(o)
+    ? []
+    : membersWithPods(o, o.cluster.status?.revocation?.waitingPods).filter(
+        ({ name }) => o.watches?.streams[name] !== 0,
+      );
+
+/** Whether the recorder has followed the cluster while that had no more watch streams than a recorder needs. */
+const isOnlyRecorderWatching = ({ watches, history }: Observed): boolean =>
+  parseTimeMs(history?.backup.until ?? '') > (watches?.likeRecorderSince ?? Infinity) + clockSkewToleranceMs;
+
+const nextRestartAt = ({ cluster, now }: Observed): number =>
+  latestPastTime(now, ...[cluster.status?.revocation?.restartTime ?? []].flat().map(parseTimeMs)) + restartIntervalMs;
+
+/** When the waiting members restart, unless a pause or a maintenance window holds that back. */
+function earliestRestartAt(o: Observed, sinceTime: string): number {
+  const canBeRecorder = o.history !== undefined && o.watches?.likeRecorderSince !== undefined;
+  return Math.max(parseTimeMs(sinceTime) + (canBeRecorder ? recorderProofMs : collectMs), nextRestartAt(o));
+}
+
+const windowsClosed = ({ cluster }: Observed, at: number) =>
+  windowsClosedAt(cluster.spec.maintenance?.windows ?? [], at);
+
+const areRestartsPaused = (o: Observed): boolean => isPaused(o) || o.cluster.spec.rollout.paused;
+
+/**
+ * The request waits until the rollout can begin: the day counts from then, and a member can lose its last watch
+ * meanwhile. An EtcdOperation restarts the members anyway.
+ */
+const canRestartNow = (o: Observed, sinceTime: string): boolean =>
+  o.now >= earliestRestartAt(o, sinceTime) &&
+  windowsClosed(o, o.now) === undefined &&
+  !areRestartsPaused(o) &&
+  o.restart === undefined;
+
+/** Warns until each member that can have a watch of a revoked user has restarted. */
+export function revocationWarning(o: Observed): Warning | undefined {
+  const waiting = waitingMembers(o);
+  const all = o.members.filter((m) => waiting.includes(m) || restartingMembers(o).includes(m));
+  if (all.length === 0) return undefined;
+  const when = waiting.length === 0 ? '' : describeRestartTime(o);
+  const flags = o.cluster.spec.maintenance?.windows === undefined ? [] : ['--ignore-window'];
+  const first = areRestartsPaused(o) ? 'end the pause, and ' : '';
+  return {
+    reason: 'RevocationPending',
+    message: `Users that have lost read access can still get new values through open watches, until a restart of ${formatMemberNames(all)}.${when}`,
+    action: `To restart the members now, ${first}run ${etcdc(o, 'restart', ...flags)}.`,
+  };
+}
+
+/** Empty if no time is known. */
+function describeRestartTime(o: Observed): string {
+  const earliest = earliestRestartAt(o, sinceOrNow(o.cluster.status?.revocation?.sinceTime, o.now));
+  const closed = windowsClosed(o, Math.max(earliest, o.now));
+  const at = closed === undefined ? earliest : closed.until;
+  return at === undefined || at <= o.now || areRestartsPaused(o) ? '' : ` It is due at ${rfc3339(at)}.`;
+}

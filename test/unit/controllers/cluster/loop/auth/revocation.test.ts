@@ -1,0 +1,285 @@
+// Members restart after a user has lost read access, so that its open watches end: the whole loop against fakes.
+// @level extended
+import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { recorderWatchStreams } from '../../../../../../src/agent/protocol/record-task.ts';
+import { historyNoteKey, historyNoteName } from '../../../../../../src/crd/helpers/history-note.ts';
+import { configMapKind, podKind } from '../../../../../../src/kube/objects.ts';
+import { authNotesName } from '../../../../../../src/controllers/cluster/desired/names.ts';
+import { accessScreen } from '../../../../../../src/plugin/access-screen.ts';
+import { rfc3339 } from '../../../../../../src/values/time.ts';
+import {
+  addUser,
+  delegatingAuth,
+  delegatingCluster,
+  editUser,
+  grantOf,
+  permissionsByUser,
+  removeUser,
+  setStatus,
+  untilQuiet,
+  warningsOf,
+} from '../../../../../support/loop/accounts.ts';
+import { editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled } from '../../../../../support/loop/loop-end.ts';
+import { at, stopAtWrite, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
+import { createOperation, OperationControllerHarness, withOperations } from '../../../../../support/loop/operations.ts';
+
+const hourMs = 3_600_000;
+const reader = (...prefixes: string[]) => ({
+  name: 'reader',
+  permissions: prefixes.map((prefix) => ({ access: 'Read' as const, prefix })),
+});
+const app = { name: 'app', roles: ['reader'], certificate: true };
+
+let start: TestEnv;
+let env: TestEnv;
+let operator: TestOperator;
+/** The UIDs of the Pods when their watches opened, by member name. */
+let watched: ReadonlyMap<string, string>;
+
+beforeAll(async () => {
+  start = await delegatingCluster({ auth: { ...delegatingAuth, roles: [reader('/app/')], users: [app] } });
+  await addUser(start, 'team-a/web');
+  await addUser(start, 'team-b/web', { login: 'Password' });
+  await untilQuiet(start, new TestOperator(start));
+});
+
+beforeEach(() => {
+  env = new TestEnv(start);
+  operator = new TestOperator(env);
+});
+
+/** Gives each member so many watch streams. */
+async function watch(...streams: readonly number[]): Promise<void> {
+  const pods = await listAll(env, podKind);
+  pods.forEach(({ status }, index) => env.etcd.setWatchStreams(status?.podIP ?? '', streams[index] ?? 0));
+  watched = new Map(pods.map(({ metadata }) => [metadata?.name ?? '', metadata?.uid ?? '']));
+}
+
+/** For each member: whether it has restarted since `watch`. */
+const restarted = async (): Promise<readonly boolean[]> =>
+  (await listAll(env, podKind)).map(({ metadata }) => metadata?.uid !== watched.get(metadata?.name ?? ''));
+
+/** Applies what is pending, lets the time pass, and finishes the rollout that begins then. */
+async function after(ms: number): Promise<readonly boolean[]> {
+  await untilQuiet(env, operator);
+  env.now += ms;
+  await operator.pass();
+  await untilSettled(env, operator);
+  return restarted();
+}
+
+const warning = async () => (await warningsOf(env)).find(({ reason }) => reason === 'RevocationPending');
+const all = [true, true, true];
+const none = [false, false, false];
+
+test.each<[string, () => unknown]>([
+  ['a user of the spec is removed', () => editSpec(env, { auth: { users: [] } })],
+  ['a role is narrowed', () => editSpec(env, { auth: { roles: [reader('/app/public/')] } })],
+  ['an EtcdUser is deleted', () => removeUser(env, 'team-a/web')],
+  [
+    'an EtcdUser can only write',
+    () => editUser(env, 'team-a/web', { permissions: [{ access: 'Write', prefix: '/apps/team-a/' }] }),
+  ],
+])('the members restart when %s', async (_, revoke) => {
+  await watch(1, 1, 1);
+  await revoke();
+  expect(await after(30_000)).toEqual(all);
+  expect(await warning()).toBeUndefined();
+  await expectCompleteCluster(env, 3);
+});
+
+describe('no member restarts', () => {
+  beforeEach(() => watch(1, 1, 1));
+
+  test('when a role is widened', async () => {
+    await editSpec(env, { auth: { roles: [reader('/')] } });
+    expect(await after(hourMs)).toEqual(none);
+    expect(await permissionsByUser(env)).toMatchObject({ app: ['Read /'] });
+  });
+
+  test('when the former password of an EtcdUser ends', async () => {
+    await setStatus(env, 'team-b/web', { observedGeneration: 1, replacements: 1 });
+    await untilQuiet(env, operator);
+    const username = (await grantOf(env, 'team-b/web'))?.given?.password?.username ?? '';
+    await setStatus(env, 'team-b/web', { username });
+    await after(hourMs);
+    expect(await after(hourMs)).toEqual(none);
+    expect(Object.keys(await permissionsByUser(env)).filter((user) => user.startsWith('team-b'))).toEqual([
+      'team-b_web.alternate',
+    ]);
+  });
+
+  test('for a revocation from before the upgrade', async () => {
+    const ref = { ...at, name: authNotesName(at.name) };
+    const notes = JSON.parse((await env.others.get(configMapKind, ref)).data?.['notes'] ?? '');
+    const data = { notes: JSON.stringify({ ...notes, former: [{ kind: 'User', user: 'gone' }] }) };
+    await env.others.patch(configMapKind, ref, { data });
+    expect(await after(hourMs)).toEqual(none);
+  });
+
+  test('when authentication is turned off with the removal', async () => {
+    await editSpec(env, { auth: null });
+    await untilSettled(env, operator);
+    expect(await after(hourMs)).toEqual(none);
+  });
+});
+
+describe('a member without watches', () => {
+  test('does not restart, also if it gets one afterwards', async () => {
+    await watch(0, 2, 0);
+    removeUser(env, 'team-a/web');
+    await untilQuiet(env, operator);
+    await watch(1, 2, 1);
+    expect(await after(30_000)).toEqual([false, true, false]);
+  });
+
+  test('causes no warning', async () => {
+    await watch();
+    removeUser(env, 'team-a/web');
+    expect(await after(hourMs)).toEqual(none);
+    expect(operator.events.map(({ reason }) => reason)).not.toContain('RevocationPending');
+    expect((await env.cluster()).status?.revocation).toBeUndefined();
+  });
+
+  test('restarts if its metrics do not say so', async () => {
+    await watch();
+    const metrics = env.etcd.metrics.bind(env.etcd);
+    env.etcd.metrics = async (endpoint) => {
+      const { watchStreams: _, ...others } = await metrics(endpoint);
+      return others;
+    };
+    removeUser(env, 'team-a/web');
+    expect(await after(30_000)).toEqual(all);
+  });
+});
+
+describe('with a continuous backup', () => {
+  /** Publishes that the recorder has followed the cluster until now. */
+  async function record(): Promise<void> {
+    const { metadata } = await env.others.get(configMapKind, { ...at, name: authNotesName(at.name) });
+    const { labels = {}, ownerReferences = [] } = metadata ?? {};
+    const verdict = { status: 'True', reason: 'HistoryOnTime', message: '' };
+    const note = { at: env.now, backup: { until: rfc3339(env.now) }, verdict };
+    await env.others.apply(configMapKind, {
+      metadata: { ...at, name: historyNoteName(at.name), labels, ownerReferences },
+      data: { [historyNoteKey]: JSON.stringify(note) },
+    });
+  }
+
+  async function revoke(...streams: readonly number[]): Promise<void> {
+    await watch(...streams);
+    await record();
+    removeUser(env, 'team-a/web');
+  }
+
+  test('the watch of the recorder restarts no member', async () => {
+    await revoke(recorderWatchStreams);
+    expect(await after(120_000)).toEqual(none);
+    await record();
+    expect(await after(hourMs)).toEqual(none);
+    expect(await warning()).toBeUndefined();
+  });
+
+  test('the only streams are not those of a recorder that has stopped', async () => {
+    await revoke(recorderWatchStreams);
+    expect(await after(180_000)).toEqual([true, false, false]);
+  });
+
+  test.each([
+    [[recorderWatchStreams + 1], [true, false, false]],
+    [
+      [recorderWatchStreams, 1],
+      [true, true, false],
+    ],
+  ])('any of the streams %j can be that of the revoked user', async (streams, expected) => {
+    await revoke(...streams);
+    await untilQuiet(env, operator);
+    env.now += 15_000;
+    await record();
+    expect(await after(15_000)).toEqual(expected);
+  });
+});
+
+test('revocations within 30 s share a rollout, and the next one is a day later', async () => {
+  await watch(1, 1, 1);
+  removeUser(env, 'team-a/web');
+  expect(await after(0)).toEqual(none);
+  removeUser(env, 'team-b/web');
+  expect(await after(30_000)).toEqual(all);
+  const dueAt = Date.parse((await env.cluster()).status?.revocation?.restartTime ?? '') + 24 * hourMs;
+
+  await watch(1, 1, 1);
+  await editSpec(env, { auth: { users: [] } });
+  expect(await after(23 * hourMs)).toEqual(none);
+  expect((await warning())?.message).toContain(rfc3339(dueAt));
+  expect(await after(hourMs)).toEqual(all);
+  await after(24 * hourMs);
+  expect((await env.cluster()).status?.revocation).toBeUndefined();
+});
+
+test('a paused rollout holds the restart back, and the warning names the pause', async () => {
+  await editSpec(env, { rollout: { paused: true } });
+  await watch(1, 1, 1);
+  removeUser(env, 'team-a/web');
+  expect(await after(hourMs)).toEqual(none);
+  expect((await warning())?.action).toContain('end the pause');
+  await editSpec(env, { rollout: { paused: false } });
+  expect(await after(0)).toEqual(all);
+});
+
+describe('outside of a maintenance window', () => {
+  beforeEach(async () => {
+    await editSpec(env, { maintenance: { windows: [{ schedule: '0 12 * * *', duration: '2h' }] } });
+    await watch(1, 1, 1);
+    removeUser(env, 'team-a/web');
+    await after(hourMs);
+  });
+
+  test('the status and the plugin say so, and the members restart in the window', async () => {
+    expect(await restarted()).toEqual(none);
+    const command = '`kubectl etcdc restart shop --ignore-window -n prod`';
+    expect(await warning()).toMatchObject({
+      message: expect.stringContaining('2026-01-01T12:00:00Z'),
+      action: expect.stringContaining(command),
+    });
+    expect(accessScreen(await env.cluster(), { users: [], scope: 'everywhere', grants: [] })).toContain(command);
+    expect(await after(11 * hourMs)).toEqual(all);
+  });
+
+  test('the named command ends the watches, and the window restarts nothing more', async () => {
+    await createOperation(env, 'now', { type: 'Restart', ignoreWindow: true });
+    const operations = new OperationControllerHarness(env);
+    await operations.pass();
+    await untilSettled(env, withOperations(operator, operations));
+    expect([await restarted(), await warning()]).toEqual([all, undefined]);
+    await watch(1, 1, 1);
+    expect(await after(11 * hourMs)).toEqual(none);
+  });
+});
+
+describe.each<[string, () => unknown]>([
+  ['a user of the spec', () => editSpec(env, { auth: { users: [] } })],
+  ['an EtcdUser', () => removeUser(env, 'team-a/web')],
+])('an operator that ends while it removes %s', (_, revoke) => {
+  test.each([1, 2, 3, 4])('after write %i leaves the restart to the next one', async (n) => {
+    await watch(1, 1, 1);
+    await revoke();
+    await untilQuiet(env, new TestOperator(env, stopAtWrite(n, 'after')));
+    expect(await after(30_000)).toEqual(all);
+  });
+});
+
+test('a watch that opens between a failed removal and its retry ends too', async () => {
+  await watch(1, 1, 1);
+  removeUser(env, 'team-a/web');
+  await untilQuiet(env, new TestOperator(env, stopAtWrite(1, 'after')));
+  expect((await env.cluster()).status?.revocation?.waitingPods).toHaveLength(3);
+  expect(await permissionsByUser(env)).toHaveProperty('team-a_web');
+  await editSpec(env, { paused: true });
+  await watch();
+  await untilQuiet(env, operator);
+  await watch(1, 1, 1);
+  await editSpec(env, { paused: false });
+  expect(await after(30_000)).toEqual(all);
+});
