@@ -48,6 +48,7 @@ import { operatorSettings } from './operator/changed-settings.ts';
 import { upgradeDuringRestore, upgradeWithAgents, upgradeWithOldAgents } from './operator/upgrade-with-agents.ts';
 import { orphaned } from './lifecycle/orphaned-members.ts';
 import { closedByDefault, closedWithPasswords } from './auth/closed-from-the-start.ts';
+import { revokedAfterRecovery, revokedWatch } from './auth/revocation.ts';
 import { passwordOnly, passwordOnlyChange } from './auth/password-only.ts';
 import { paused } from './lifecycle/pause.ts';
 import { placementSpread } from './membership/placement-spread.ts';
@@ -168,6 +169,8 @@ export const scenarios: readonly Scenario[] = [
   tenantsRestore,
   tenantsMistakes,
   tenantsWithPasswords,
+  revokedWatch,
+  revokedAfterRecovery,
   manyUsers,
   closedByDefault,
   closedWithPasswords,

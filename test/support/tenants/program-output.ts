@@ -7,6 +7,10 @@ export interface RunOptions {
   readonly input?: string;
   /** For a command that does not end by itself, such as a watch. */
   readonly until?: RegExp;
+  /** Gets all output so far, each time that there is more. */
+  readonly onOutput?: (output: string) => void;
+  /** How long the program can run before it is killed. Default: a minute. */
+  readonly timeoutMs?: number;
 }
 
 /** A function that runs etcdctl as one user, and resolves to its output, also after a failure. */
@@ -19,17 +23,18 @@ export interface StartedProcess {
   kill(signal: NodeJS.Signals): void;
 }
 
-/** How long `collectOutput` lets a program run before it kills it. */
-const timeoutMs = 60_000;
-
 /** Sends a process its input, and resolves to its stdout and stderr together when it ends, whatever the exit code. */
-export async function collectOutput(started: StartedProcess, { input = '', until }: RunOptions = {}): Promise<string> {
+export async function collectOutput(
+  started: StartedProcess,
+  { input = '', until, onOutput, timeoutMs = 60_000 }: RunOptions = {},
+): Promise<string> {
   const { child } = started;
   const late = setTimeout(() => started.kill('SIGKILL'), timeoutMs);
   let said = '';
   for (const output of [child.stdout, child.stderr])
     output?.setEncoding('utf8').on('data', (text: string) => {
       said += text;
+      onOutput?.(said);
       if (until?.test(said) === true) started.kill('SIGKILL');
     });
   child.stdin?.on('error', () => undefined).write(input);
