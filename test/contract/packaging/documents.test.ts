@@ -75,7 +75,7 @@ const install = ['-f manifests/namespace.yaml', '-k manifests/rbac', '-k manifes
 function prepared(text: string, namespace: string): string {
   const named = text.replaceAll('NAMESPACE', namespace).replaceAll('NODE', 'node-1');
   const [, object = '', type = ''] = /^kubectl wait (\S+) --for=condition=(\w+)/.exec(named) ?? [];
-  if (text === 'kubectl delete -k manifests/operator') return [...install, text].join('\n');
+  if (/ delete -k manifests\/operator$| set image /.test(text)) return [...install, text].join('\n');
   const [, pod, phase] = /^kubectl wait (pod\/\S+) --for=jsonpath='\{\.status\.phase\}'=(\w+)/.exec(named) ?? [];
   if (pod !== undefined) return `${reported(pod, { phase })}\n${named}`;
   if (object === '') return named;

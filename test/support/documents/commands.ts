@@ -39,8 +39,11 @@ export const blocksOf = (page: string): readonly CodeBlock[] =>
     .filter((token): token is Tokens.Code => token.type === 'code')
     .map(({ lang = '', text }) => ({ page, language: lang, text }));
 
-/** Matches one shell command in a code block: a line, with its backslash continuations or its here-document. */
-const shellCommandPattern = /(?:.*<<EOF\n[^]*?\nEOF)|(?:(?:.*\\\n)*.+)/g;
+/**
+ * Matches one shell command in a code block: a line, with its backslash continuations, its here-document, or a quoted
+ * last argument of several lines.
+ */
+const shellCommandPattern = /(?:.*<<EOF\n[^]*?\nEOF)|(?:.*='\n[^']*')|(?:(?:.*\\\n)*.+)/g;
 
 /** The language tags of Markdown code blocks that count as shell commands. */
 const shellLanguages: ReadonlySet<string> = new Set(['', 'sh', 'bash', 'shell', 'console']);

@@ -17,11 +17,12 @@ const textsOf = (commands: readonly Command[]) => [...new Set(commands.map(({ te
 
 test('commands are found', () => {
   const block = (text: string) => ({ page: '', language: '', text });
-  const several = 'a=$(b)\ncurl \\\n  x\nkubectl create -f - <<EOF\nkind: x\n\nEOF\nlast';
+  const several = "a=$(b)\ncurl \\\n  x\nkubectl create -f - <<EOF\nkind: x\n\nEOF\nget -o='\nx\ny'\nlast";
   expect(commandsOf(block(several)).map(({ text }) => text)).toEqual([
     'a=$(b)',
     'curl \\\n  x',
     'kubectl create -f - <<EOF\nkind: x\n\nEOF',
+    "get -o='\nx\ny'",
     'last',
   ]);
   expect(commandsOf(block('$ one\nOK\n$ two'))).toEqual([
