@@ -46,6 +46,7 @@ import { operatorKilled, operatorKilledOften } from './operator/killed.ts';
 import { operatorReplicas } from './operator/replica-failover.ts';
 import { operatorSettings } from './operator/changed-settings.ts';
 import { upgradeDuringRestore, upgradeWithAgents, upgradeWithOldAgents } from './operator/upgrade-with-agents.ts';
+import { upgradeWithOmittedTLS } from './operator/upgrade-omitted-tls.ts';
 import { orphaned } from './lifecycle/orphaned-members.ts';
 import { closedByDefault, closedWithPasswords } from './auth/closed-from-the-start.ts';
 import { revokedAfterRecovery, revokedWatch } from './auth/revocation.ts';
@@ -265,6 +266,7 @@ export const scenarios: readonly Scenario[] = [
   wrongClock,
   operatorBehindProxy,
   upgradeWithAgents,
+  upgradeWithOmittedTLS,
   upgradeWithOldAgents,
   upgradeDuringRestore,
   ...helmUpgrades,

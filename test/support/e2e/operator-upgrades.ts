@@ -20,16 +20,19 @@ export async function installEarlierRelease(run: ScenarioRun): Promise<string> {
   return earlier.image;
 }
 
-/**
- * Installs another operator version, and waits until the old Pods are gone: a terminating replica can still lead, and
- * do the new version's work.
- */
-export async function replaceOperator(
+/** Installs another operator version, and waits until the old Pods are gone. */
+export const replaceOperator = (
   run: ScenarioRun,
   another?: Parameters<typeof installOperatorVersion>[1],
-): Promise<void> {
+): Promise<void> => replaceOperatorBy(run, () => installOperatorVersion(run, another));
+
+/**
+ * Changes the operator's Deployment, and waits until the old Pods are gone: a terminating replica can still lead, and do
+ * the new version's work.
+ */
+export async function replaceOperatorBy(run: ScenarioRun, change: () => Promise<unknown>): Promise<void> {
   const old = await operatorPodNames(run);
-  await installOperatorVersion(run, another);
+  await change();
   await until('the replaced operator to end', async () => {
     const left = (await operatorPodNames(run)).filter((name) => old.includes(name));
     return left.length === 0 ? { is: true } : { seen: left.join(', ') };
