@@ -439,6 +439,12 @@ test/unit/controllers/cluster/rules/lifecycle/deletion.test.ts:
   - cascade=orphan keeps all PVCs
   - the finalizer is removed when all PVCs are being deleted
   - a PVC with wrong data is not deleted with the cluster
+test/unit/controllers/cluster/loop/lifecycle/kept-claims.test.ts:
+  - no PVC is deleted with a protected cluster
+  - no PVC is deleted with a cluster whose CRD is being deleted, or cannot be read
+test/contract/crd/namespace-protection.test.ts:
+  - the namespace of a protected cluster is not deleted
+  - a missing CRD blocks the deletion of no namespace
 test/unit/controllers/cluster/rules/membership/departures-serving.test.ts:
   - those that stay are connected before one goes
   - a voter returns into the PodDisruptionBudget when its refused removal waits for voters

@@ -137,7 +137,7 @@ monitoring:
 # Creates a NetworkPolicy that allows only metrics and probes.
 networkPolicy: false
 
-# The CRDs, the admission policy and the roles of users are for all installations in a Kubernetes cluster. The first one has them.
+# The CRDs, the admission policies and the roles of users are for all installations in a Kubernetes cluster. The first one has them.
 # They stay when you uninstall the chart, and so do all clusters.
 crds:
   # Installs the CRDs, and upgrades them with the chart.
@@ -146,6 +146,6 @@ crds:
   # keep: true
 
 deletionProtection:
-  # Installs the admission policy that enforces spec.deletionProtection of EtcdClusters.
-  # With watchNamespaces and without crds.enabled, the chart does not install the policy.
+  # Installs the admission policies that enforce spec.deletionProtection of EtcdClusters.
+  # With watchNamespaces and without crds.enabled, the chart does not install them.
   enabled: true

@@ -133,6 +133,7 @@ rules:
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
     verbs: [list]
   # Are the CRDs as new as the operator? Without this right, the operator does not notice old CRDs.
+  # Is a CRD being deleted? Without this right, no data is deleted with a cluster or a snapshot.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
     resourceNames:

@@ -241,8 +241,8 @@ export const snapshotFinalizer = `${group}/stored-data`;
 export const snapshotAppName = 'etcd-snapshot';
 
 /**
- * The label that identifies the ValidatingAdmissionPolicy against the deletion of clusters, and its binding. Tools such
- * as kustomize change their names.
+ * The label that identifies the ValidatingAdmissionPolicies against the deletion of clusters and of their namespaces,
+ * and their bindings. Tools such as kustomize change their names.
  */
 export const protectionPolicy = { [`${group}/policy`]: 'deletion-protection' };
 

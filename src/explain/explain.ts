@@ -136,6 +136,7 @@ const otherFacts = (o: Observed): string[] => [
   ...o.taken.map(({ object, owner }) => `Name taken by another object: ${object}, ${owner}`),
   ...o.retained.map(({ kind, name, clusterUID }) => `Left by an earlier cluster (UID ${clusterUID}): ${kind} ${name}`),
   ...(o.protection === undefined ? [] : [`Admission policy for deletionProtection: ${o.protection}`]),
+  ...(o.crd === undefined ? [] : [`CRD of clusters: ${o.crd}`]),
 ];
 
 /** An entry of etcd's member list as text: name, ID, and whether it is a learner. */

@@ -2615,7 +2615,7 @@ spec:
                   x-kubernetes-map-type: atomic
                 deletionProtection:
                   type: boolean
-                  description: "Kubernetes refuses to delete this cluster. This needs the admission policy of the operator. The deletion of the namespace still deletes the cluster. Default: false."
+                  description: "Kubernetes refuses to delete this cluster and its namespace. This needs the admission policies of the operator. If the cluster is deleted all the same, the operator deletes none of its PVCs. Default: false."
                   default: false
                 paused:
                   type: boolean

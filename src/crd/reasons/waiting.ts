@@ -145,8 +145,8 @@ export const purposeReasons = {
     'HeldLeftovers',
   ),
   ProtectionMissing: purpose(
-    '`deletionProtection` is true, but no admission policy enforces it.',
-    'Install the policy: `kubectl apply -k manifests/policy`, or set `deletionProtection.enabled` in the chart.',
+    '`deletionProtection` is true, but an admission policy that enforces it is missing.',
+    'Install the policies: `kubectl apply -k manifests/policy`, or set `deletionProtection.enabled` in the chart.',
     'HeldProtectionAbsent',
   ),
   ProtectionUnknown: purpose(

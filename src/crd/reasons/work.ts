@@ -103,6 +103,10 @@ export const workReasons = {
     'To keep the PVCs that are left, set `storage.retention.whenDeleted` to Retain now.',
     'DeletingClaims',
   ),
+  KeepingPVCs: work(
+    'The PVCs of a deleted cluster stay in spite of `whenDeleted: Delete`: it has `deletionProtection`, or its CRD is possibly being deleted.',
+    'To continue with the data, create the cluster again with `bootstrap.retainedClaims: Adopt`. Otherwise delete the PVCs.',
+  ),
   DeletingCopiedPods: work(
     'The operator deletes Pods of old members that a backup tool has restored. Their PVCs stay.',
   ),

@@ -82,19 +82,3 @@ test('other kinds are none of its business', async () => {
   expect((await env.api.create(configMaps, object)).status).toBe(201);
   expect((await env.api.delete(`${configMaps}/etcd`)).status).toBe(200);
 });
-
-test('in a namespace that is being deleted nothing is refused: its Pods and claims go anyway', async () => {
-  const namespaces = '/api/v1/namespaces';
-  const there = '/apis/etcdoperator.dev/v1alpha1/namespaces/going/etcdclusters';
-  await env.api.create(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'going' } });
-  const cluster = {
-    apiVersion: 'etcdoperator.dev/v1alpha1',
-    kind: 'EtcdCluster',
-    metadata: { name: 'etcd' },
-    spec: { deletionProtection: true },
-  };
-  expect((await retryUntilStatus(() => env.api.create(there, cluster), 201)).message).toBe('');
-  expect((await env.api.delete(`${there}/etcd`)).status).toBe(403);
-  await env.api.delete(`${namespaces}/going`);
-  expect((await retryUntilStatus(() => env.api.delete(`${there}/etcd`), 200)).message).toBe('');
-});

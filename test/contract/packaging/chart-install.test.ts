@@ -50,8 +50,10 @@ const shared = [
   ...['etcd-operator-view', 'etcd-operator-edit', 'etcd-operator-admin'].map(
     (name) => `/apis/rbac.authorization.k8s.io/v1/clusterroles/${name}`,
   ),
-  ...['validatingadmissionpolicies', 'validatingadmissionpolicybindings'].map(
-    (plural) => `/apis/admissionregistration.k8s.io/v1/${plural}/etcd-operator-deletion-protection`,
+  ...['validatingadmissionpolicies', 'validatingadmissionpolicybindings'].flatMap((plural) =>
+    ['deletion', 'namespace'].map(
+      (of) => `/apis/admissionregistration.k8s.io/v1/${plural}/etcd-operator-${of}-protection`,
+    ),
   ),
   ...readdirSync(`${manifests}/crd`)
     .filter((file) => file.startsWith('etcd'))

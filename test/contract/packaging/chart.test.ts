@@ -74,6 +74,8 @@ describe('with defaults', () => {
       'etcd-operator-deletion-protection',
       'etcd-operator-deletion-protection',
       'etcd-operator-edit',
+      'etcd-operator-namespace-protection',
+      'etcd-operator-namespace-protection',
       'etcd-operator-view',
       'etcdclusters.etcdoperator.dev',
       'etcdoperations.etcdoperator.dev',

@@ -58,6 +58,8 @@ export interface CrdTestEnv {
    */
   install(object: Record<string, unknown>, served?: string): Promise<void>;
   clear(): Promise<void>;
+  /** Kills the API server, and resolves when another one on the same data is ready. */
+  restart(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -101,6 +103,7 @@ export async function startCrdTestEnv(): Promise<CrdTestEnv> {
         [clustersPath, operationsPath, snapshotsPath, schedulesPath, usersPath].map((path) => api.delete(path)),
       );
     },
+    restart: () => server.restart(),
     stop,
   };
 }

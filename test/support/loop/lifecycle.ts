@@ -3,9 +3,11 @@ import { expect } from '@jest/globals';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { KubeError } from '../../../src/errors.ts';
+import { orAbsent } from '../../../src/kube/absent.ts';
 import {
   claimKind,
   configMapKind,
+  crdKind,
   podKind,
   serviceKind,
   type Kind,
@@ -78,11 +80,21 @@ export async function editSpec(env: TestEnv, spec: object): Promise<void> {
   await env.others.patch(etcdClusters, at, patch);
 }
 
+/** The name of the CRD of clusters. */
+export const clusterCRD = { name: 'etcdclusters.etcdoperator.dev' };
+
+/** Creates the CRD unless it exists. The operator reads it before it deletes the PVCs of a deleted cluster. */
+export async function installClusterCRD({ others }: TestEnv): Promise<void> {
+  if ((await orAbsent(others.get(crdKind, clusterCRD))) !== undefined) return;
+  await others.create(crdKind, { metadata: { ...clusterCRD, finalizers: ['customresourcecleanup'] } });
+}
+
 /**
  * Deletes the test's EtcdCluster with this propagation policy. Resolves when the fake garbage collector is done, unless
  * that is held.
  */
 export async function deleteCluster(env: TestEnv, propagation: Propagation): Promise<void> {
+  await installClusterCRD(env);
   env.others.deleteBy(etcdClusters, at, propagation);
   await nextTick();
 }

@@ -5,7 +5,7 @@ import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdclu
 import type { Destination } from '../../../crd/schema/destination.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../../crd/schema/etcdsnapshotschedule.ts';
-import { etcdSnapshots, etcdSnapshotSchedules } from '../../../crd/kinds.ts';
+import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../../crd/kinds.ts';
 import { labels, protectionPolicy } from '../../../crd/labels.ts';
 import type { Restore } from '../../../crd/schema/restore.ts';
 import { isTooLarge, KubeError } from '../../../errors.ts';
@@ -15,6 +15,7 @@ import { maxClusterListBytes } from '../../../kube/limits.ts';
 import {
   admissionPolicyKind,
   admissionPolicyBindingKind,
+  namespaceKind,
   nodeKind,
   storageClassKind,
   volumeKind,
@@ -206,7 +207,7 @@ async function readContainerLog(kube: Kube, at: Name, container: string): Promis
   }
 }
 
-/** Reads whether an admission policy is installed that refuses the deletion of protected EtcdClusters. */
+/** Reads whether the admission policies are installed that enforce `deletionProtection`. */
 async function observeDeletionProtection(kube: Kube): Promise<NonNullable<Observed['protection']>> {
   const ours = { labels: protectionPolicy };
   const [policies, bindings] = await Promise.all([
@@ -246,8 +247,8 @@ const mapValues = <T, U>(all: Readonly<Record<string, T>>, map: (value: T) => U)
   Object.fromEntries(Object.entries(all).map(([name, value]) => [name, map(value)]));
 
 /**
- * Whether an admission policy enforces deletion protection. An undefined list: the operator is not allowed to read it.
- * A binding that only warns or audits refuses nothing.
+ * Whether admission policies refuse the deletion of both the cluster and its namespace. An undefined list: the operator
+ * is not allowed to read it. A binding that only warns or audits refuses nothing.
  */
 export function protectionOf(
   policies: readonly AdmissionPolicy[] | undefined,
@@ -255,11 +256,12 @@ export function protectionOf(
 ): NonNullable<Observed['protection']> {
   if (policies?.length === 0 || bindings?.length === 0) return 'absent';
   if (policies === undefined || bindings === undefined) return 'unknown';
-  const names = policies.map(({ metadata }) => metadata?.name);
-  const isEnforced = bindings.some(
-    ({ spec }) => names.includes(spec?.policyName) && (spec?.validationActions ?? []).includes('Deny'),
-  );
-  return isEnforced ? 'enforced' : 'absent';
+  const denying = bindings.flatMap(({ spec }) => (spec?.validationActions?.includes('Deny') ? [spec.policyName] : []));
+  const covered = policies
+    .filter(({ metadata }) => denying.includes(metadata?.name ?? ''))
+    .flatMap(({ spec }) => spec?.matchConstraints?.resourceRules ?? [])
+    .flatMap(({ resources = [] }) => resources);
+  return [etcdClusters, namespaceKind].every(({ plural }) => covered.includes(plural)) ? 'enforced' : 'absent';
 }
 
 // Reads what a new cluster is restored from. The operator does not watch snapshots for this, so observations read

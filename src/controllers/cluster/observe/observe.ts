@@ -22,6 +22,7 @@ import {
   observeVersionSnapshot,
   readLogs,
 } from './by-name.ts';
+import { observeCRD } from './crd.ts';
 import { observeCheckLeftovers } from './check.ts';
 import { compareCompaction } from './compactions.ts';
 import { configMapFacts } from './config-maps.ts';
@@ -172,12 +173,13 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, context: 
   const { kube, etcd, settings, agents, now } = sources;
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
   const asked = membersToQuery(cluster, labelled, now(), context.last);
-  const [around, first, saved, restore, ending, login, standby, endpoints] = await Promise.all([
+  const [around, first, saved, restore, ending, crd, login, standby, endpoints] = await Promise.all([
     context.reads === undefined ? readRelated(sources, cluster, labelled, context) : { ...context.reads, ...labelled },
     observeEtcd(etcd, asked, sources.waitedMs),
     observeVersionSnapshot(kube, labelled.cluster),
     observeRestore(kube, agents, labelled.cluster, now()),
     observeNamespace(kube, labelled.cluster, [...labelled.pods, ...labelled.claims], isActRefused(context)),
+    observeCRD(kube, labelled.cluster),
     observeOperatorSecret(sources, cluster, labelled, context),
     observeStandby(sources, cluster, labelled, context),
     observeEndpoints(sources, cluster, labelled, context),
@@ -185,7 +187,7 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, context: 
   context.outdated.throwIfAborted();
   const reads: KubeReads = { found: {}, foundPods: {}, logs: {}, ...labelled, ...around };
   const slot = observeCreationSlot(sources.tryAcquireSlot, labelled);
-  const beside = { ...saved, ...ending, ...login, ...standby, ...endpoints, ...slot };
+  const beside = { ...saved, ...ending, ...crd, ...login, ...standby, ...endpoints, ...slot };
   const soFar = { ...buildObserved(cluster, reads, first, context, sources), ...beside, settings, now: now() };
   const [found, foundPods, foundServices, logs, panics, answers, auth, fence, source] = await Promise.all([
     findByName(kube, claimKind, cluster.namespace, claimsToFind(cluster, reads, first)),

@@ -98,14 +98,19 @@ export interface Observed extends ClockReading {
    */
   readonly classes?: Readonly<Record<string, StorageClassFacts>>;
   /**
-   * Whether an admission policy refuses to delete the cluster. Absent where the spec does not ask for it. `unknown`:
-   * the operator is not allowed to read policies.
+   * Whether admission policies refuse to delete the cluster and its namespace. Absent where the spec does not ask for
+   * it. `unknown`: the operator is not allowed to read policies.
    */
   readonly protection?: 'enforced' | 'absent' | 'unknown';
   /**
    * The namespace is being deleted. The operator reads that only while something goes away, is refused or is stalled.
    */
   readonly isNamespaceEnding?: true;
+  /**
+   * The CRD of clusters is being deleted, or the operator cannot read it. Only for a deleted cluster with
+   * `whenDeleted: Delete`.
+   */
+  readonly crd?: 'deleting' | 'unknown';
   /** The cluster is new, and waits for a creation slot. */
   readonly waitsForTurn?: true;
   /** The restart of a stuck member is due, and waits for those of other clusters. */

@@ -21,8 +21,26 @@ export const clusterDeletionRule: Rule = {
   decide(o) {
     if (!isClusterBeingDeleted(o)) return o.isNamespaceEnding && waitForNamespaceDeletion(o);
     if (!hasRetentionFinalizer(o)) return waitForKubernetes(o);
-    return (deletesPVCs(o) && !isOrphanDeletion(o) ? deleteClaims(o) : undefined) ?? removeFinalizer(o);
+    return (mustDeleteClaims(o) ? deleteClaims(o) : undefined) ?? removeFinalizer(o);
   },
+};
+
+const mustDeleteClaims = (o: Observed): boolean =>
+  deletesPVCs(o) && !isOrphanDeletion(o) && whyDeleteIsOverruled(o) === undefined;
+
+/**
+ * Why the PVCs stay in spite of `whenDeleted: Delete`: nobody has asked for the deletion of this very cluster, or its
+ * protection was bypassed.
+ */
+function whyDeleteIsOverruled(o: Observed): string | undefined {
+  if (!deletesPVCs(o)) return undefined;
+  if (o.cluster.spec.deletionProtection) return 'deletionProtection is true';
+  return o.crd && crdMessages[o.crd];
+}
+
+const crdMessages: Readonly<Record<NonNullable<Observed['crd']>, string>> = {
+  deleting: 'the CRD of clusters is being deleted',
+  unknown: 'the operator cannot read whether the CRD is being deleted',
 };
 
 /** The wait that skips all later rules while the cluster's namespace is being deleted. */
@@ -64,9 +82,15 @@ function deleteClaims(o: Observed): RuleVerdict | undefined {
 }
 
 function removeFinalizer(o: Observed): RuleVerdict {
+  const steps = [{ kind: 'SetFinalizer', present: false }] as const;
+  const why = whyDeleteIsOverruled(o);
+  if (why !== undefined && keptClaimNames(o).length > 0) {
+    const message = `The PVCs stay in spite of whenDeleted: Delete, because ${why}. A new cluster with bootstrap.retainedClaims: Adopt gets their data.`;
+    return blockingAllRules(act('KeepingPVCs', message, steps));
+  }
   const claims = isOrphanDeletion(o) ? 'Its Pods and PVCs stay (cascade=orphan).' : describeClaimOutcome(o);
   const message = `The operator removes its finalizer from the deleted cluster. ${claims === '' ? 'No PVC is left.' : claims}`;
-  return blockingAllRules(act('FinishingDeletion', message, [{ kind: 'SetFinalizer', present: false }]));
+  return blockingAllRules(act('FinishingDeletion', message, steps));
 }
 
 function describeClaimOutcome(o: Observed): string {
@@ -111,7 +135,7 @@ function describeFinalizer(finalizer: string): string {
  */
 function lateDeletePolicyAdvice(o: Observed): { action?: string } {
   const kept = keptClaimNames(o);
-  if (!deletesPVCs(o) || isOrphanDeletion(o) || kept.length === 0) return {};
+  if (!mustDeleteClaims(o) || kept.length === 0) return {};
   return {
     action: `whenDeleted: Delete was set too late. To delete the data, run ${kubectl(o, `delete pvc ${kept.join(' ')}`)}.`,
   };

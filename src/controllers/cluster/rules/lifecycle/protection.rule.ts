@@ -1,12 +1,12 @@
-// An admission policy, which is installed beside the operator, enforces `deletionProtection`. The operator only says
-// where it is missing.
+// Two admission policies, which are installed beside the operator, enforce `deletionProtection`. The operator only says
+// where one is missing.
 import { protectionPolicy } from '../../../../crd/labels.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
 
 export const protectionRule: Rule = {
   name: 'protection',
-  does: 'Says where `deletionProtection` is true and nothing enforces it.',
+  does: 'Says where `deletionProtection` is true and a policy that enforces it is missing.',
   avoids: 'A user believes that a cluster is protected.',
   decide(o: Observed): RuleVerdict | undefined {
     if (!o.cluster.spec.deletionProtection || o.protection === 'enforced') return undefined;
@@ -16,10 +16,10 @@ export const protectionRule: Rule = {
 
 const protectionMissing = wait(
   'ProtectionMissing',
-  'The cluster is not protected against deletion: the ValidatingAdmissionPolicy of the operator or its binding is not installed.',
+  'The cluster or its namespace is not protected against deletion: a ValidatingAdmissionPolicy of the operator or its binding is not installed.',
   {
     action:
-      'Install the policy: run `kubectl apply -k manifests/policy`, or set deletionProtection.enabled=true in the Helm chart.',
+      'Install the policies: run `kubectl apply -k manifests/policy`, or set deletionProtection.enabled=true in the Helm chart.',
   },
 );
 

@@ -217,7 +217,8 @@ describe('deletion protection', () => {
 
   test('is absent without the policy or its binding, and enforced with both', async () => {
     expect((await look()).protection).toBe('absent');
-    await env.others.create(admissionPolicyKind, policy);
+    const resourceRules = [{ resources: ['etcdclusters', 'namespaces'] }];
+    await env.others.create(admissionPolicyKind, { ...policy, spec: { matchConstraints: { resourceRules } } });
     expect((await look()).protection).toBe('absent');
     await env.others.create(admissionPolicyBindingKind, binding);
     expect((await look()).protection).toBe('enforced');

@@ -225,7 +225,12 @@ describe('a call to etcd that failed says of its member', () => {
 });
 
 describe('the admission policy', () => {
-  const policy = { metadata: { name: 'any-name' } };
+  const policyFor = (name: string, ...resources: string[]) => ({
+    metadata: { name },
+    spec: { matchConstraints: { resourceRules: [{ resources }] } },
+  });
+  const policy = policyFor('any-name', 'etcdclusters', 'namespaces');
+  const two = [policyFor('a', 'etcdclusters'), policyFor('b', 'namespaces')];
   const binding = (policyName: string, validationActions: string[]) => ({ spec: { policyName, validationActions } });
   test.each<[string, ...Parameters<typeof protectionOf>]>([
     ['enforced', [policy], [binding('any-name', ['Deny'])]],
@@ -234,6 +239,9 @@ describe('the admission policy', () => {
     ['absent', [policy], [binding('another', ['Deny'])]],
     ['absent', [], [binding('any-name', ['Deny'])]],
     ['absent', [policy], []],
+    ['enforced', two, [binding('a', ['Deny']), binding('b', ['Deny'])]],
+    ['absent', two, [binding('a', ['Deny'])]],
+    ['absent', two, [binding('b', ['Deny'])]],
     ['absent', undefined, []],
     ['unknown', undefined, [binding('any-name', ['Deny'])]],
     ['unknown', [policy], undefined],

@@ -29,7 +29,8 @@ async function calm(env: TestEnv, operator: TestOperator): Promise<void> {
 
 async function installPolicy({ others }: TestEnv): Promise<void> {
   const metadata = { name: 'policy', labels: protectionPolicy };
-  await others.create(admissionPolicyKind, { metadata, spec: {} });
+  const resourceRules = [{ resources: ['etcdclusters', 'namespaces'] }];
+  await others.create(admissionPolicyKind, { metadata, spec: { matchConstraints: { resourceRules } } });
   const spec = { policyName: 'policy', validationActions: ['Deny'] };
   await others.create(admissionPolicyBindingKind, { metadata, spec });
 }

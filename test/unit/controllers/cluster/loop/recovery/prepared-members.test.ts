@@ -8,7 +8,7 @@ import { KubeError } from '../../../../../../src/errors.ts';
 import { claimKind, podKind, serviceKind, type Kind, type KubeObject } from '../../../../../../src/kube/objects.ts';
 import { fromSnapshot } from '../../../../../support/builders/from-snapshot.ts';
 import { captureInterruptions } from '../../../../../support/loop/interruptions.ts';
-import { createSettled, editSpec } from '../../../../../support/loop/lifecycle.ts';
+import { createSettled, editSpec, installClusterCRD } from '../../../../../support/loop/lifecycle.ts';
 import {
   expectCompleteCluster,
   reconcileUntil,
@@ -343,6 +343,7 @@ describe('nothing that was prepared is left', () => {
   test('when the cluster is deleted with its PVCs', async () => {
     const { env, operator } = await inPlace({ storage: { retention: { whenDeleted: 'Delete' } } });
     await passes(env, operator);
+    await installClusterCRD(env);
     await env.others.delete(etcdClusters, at, (await env.cluster()).metadata?.uid ?? '');
     await passes(env, operator, 5);
     expect((await list(env, claimKind)).filter(({ metadata }) => !metadata?.deletionTimestamp)).toEqual([]);

@@ -9,7 +9,7 @@ import { claimKind, configMapKind, podKind, type Kind, type KubeObject } from '.
 import { snapshotEntries } from '../../../../../support/fakes/restore.ts';
 import { fromSnapshot } from '../../../../../support/builders/from-snapshot.ts';
 import { captureInterruptions } from '../../../../../support/loop/interruptions.ts';
-import { editSpec } from '../../../../../support/loop/lifecycle.ts';
+import { editSpec, installClusterCRD } from '../../../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 import {
@@ -234,6 +234,7 @@ test('the old PVCs stay when the cluster is deleted with its PVCs', async () => 
   await env.others.patch(etcdClusters, at, { metadata: {}, spec: { storage: { retention } } });
   await untilSettled(env, operator);
   const { metadata } = await env.cluster();
+  await installClusterCRD(env);
   await env.others.delete(etcdClusters, at, metadata?.uid ?? '');
   for (let pass = 0; pass < 10; pass += 1) {
     await operator.pass();

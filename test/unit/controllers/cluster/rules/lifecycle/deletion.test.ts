@@ -36,6 +36,10 @@ const allDeleted = members(
   member('c', voter(), noPod(), noClaim()),
 );
 
+const crdIs =
+  (crd: 'deleting' | 'unknown'): Modifier =>
+  (o) => ({ ...o, crd });
+
 const released = ['SetFinalizer removed'];
 
 /** Kubernetes has removed the owner of our objects. */
@@ -110,6 +114,27 @@ describe('deletion', () => {
     'whenDeleted was set to Retain too late for these PVCs': {
       given: observed(whenDeleted('Retain'), deleting(ours), allDeleted),
       expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+    },
+    'a protected cluster is deleted all the same: the PVCs stay': {
+      given: observed(deletes, deleting(ours), withSpec({ deletionProtection: true })),
+      expected: { kind: 'act', reason: 'KeepingPVCs', steps: released },
+    },
+    'the CRD is being deleted: the PVCs stay': {
+      given: observed(deletes, deleting(ours), crdIs('deleting')),
+      expected: { kind: 'act', reason: 'KeepingPVCs', steps: released },
+    },
+    'the operator cannot read the CRD: the PVCs stay': {
+      given: observed(deletes, deleting(ours), crdIs('unknown')),
+      expected: { kind: 'act', reason: 'KeepingPVCs', steps: released },
+    },
+    'the CRD is being deleted after all PVCs were: none is said to stay': {
+      given: observed(deletes, deleting(ours), crdIs('deleting'), allDeleted),
+      expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+    },
+    'the CRD is being deleted, and another finalizer is left: no command deletes the PVCs': {
+      given: observed(deletes, deleting('example.com/theirs'), crdIs('deleting')),
+      expected: { kind: 'wait', reason: 'Deleting', holds: all },
+      commands: [],
     },
     'cascade=orphan: the PVCs stay, whatever the spec says': {
       given: observed(deletes, deleting('orphan', ours)),
