@@ -864,6 +864,10 @@ test/unit/controllers/snapshot/deletion.test.ts:
   - a snapshot has its finalizer before the first byte is stored
   - a snapshot that is deleted before it is complete leaves nothing in the store
   - a future date does not end the protection of the newest data
+test/unit/controllers/schedule/deletion-policy.test.ts:
+  - without a deletion policy, only the retention deletes stored data
+  - only the retention deletes the data of a base snapshot
+  - an interrupted retention leaves no mark on a snapshot that is to stay
 test/unit/controllers/snapshot/many.test.ts:
   - a newer snapshot that the operator only remembers does not let the newest one be deleted
 test/unit/controllers/snapshot/members.test.ts:

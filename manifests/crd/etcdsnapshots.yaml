@@ -295,8 +295,7 @@ spec:
                   enum:
                     - Retain
                     - Delete
-                  description: "What happens to the data in the store when the EtcdSnapshot is deleted. The newest good snapshot of a cluster always stays. All data stays when the namespace or the CRD is deleted. Default: Retain."
-                  default: Retain
+                  description: "What happens to the data in the store when the EtcdSnapshot is deleted. Absent: it stays, unless the retention of a schedule deletes the EtcdSnapshot. Retain: it always stays. Delete: it is deleted, but that of a base snapshot only by the retention of the continuous backup. The newest good snapshot of a cluster always stays. All data stays when the namespace or the CRD is deleted."
               required:
                 - clusterName
             status:

@@ -25,7 +25,7 @@ rules:
   - apiGroups: [etcdoperator.dev]
     resources: [etcdoperations/status]
     verbs: [patch]
-  # Schedules create, correct and delete snapshots. The patch also sets the finalizer of those with deletionPolicy: Delete.
+  # Schedules create, correct and delete snapshots. The patch also sets the finalizer of those whose data goes with them.
   - apiGroups: [etcdoperator.dev]
     resources: [etcdsnapshots]
     verbs: [get, list, watch, create, patch, delete]

@@ -188,6 +188,8 @@ export const annotations = {
   origin: `${group}/origin`,
   /** On a complete EtcdSnapshot: since when the store lacks its data, as the recorder of its cluster has found. */
   dataMissing: `${group}/data-missing`,
+  /** On an EtcdSnapshot: its retention is about to delete it, so its data goes too. */
+  expired: `${group}/expired`,
   /** On a finished EtcdSnapshot: when its date was seen to lie in the future. That date is no evidence, also later. */
   misdated: `${group}/misdated`,
   /** On an EtcdUser: each new text rotates the credentials. Users set it. */
@@ -234,7 +236,7 @@ export const retentionFinalizer = `${group}/retention`;
 /** The finalizer that keeps an EtcdCluster during a cutover, until that is complete or rolled back. */
 export const switchFinalizer = `${group}/switch`;
 
-/** The finalizer that keeps an EtcdSnapshot with `deletionPolicy: Delete` until its data is deleted. */
+/** The finalizer that keeps an EtcdSnapshot until its data is deleted, if that goes with it. */
 export const snapshotFinalizer = `${group}/stored-data`;
 
 /** The value of `app.kubernetes.io/name` on the Pods of snapshot agents, and of usage analyses. */

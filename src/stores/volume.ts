@@ -167,7 +167,7 @@ function classifyFileError(error: unknown, claim: string): StoreFailure {
     return {
       details,
       code: 'Refused',
-      advice: `Expand the PVC ${truncate(claim, 63)}, or delete EtcdSnapshots with deletionPolicy Delete`,
+      advice: `Expand the PVC ${truncate(claim, 63)}, or lower the retention of the backups`,
     };
   return { details, code: storeCodeByFileError[name] ?? (unsupportedCodes.includes(name) ? 'Refused' : 'Unreachable') };
 }

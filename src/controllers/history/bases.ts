@@ -21,6 +21,7 @@ import {
   isUsableBaseSnapshot,
   snapshotTakenAt,
 } from '../shared/bases.ts';
+import { retentionStep, type RetentionStep } from '../shared/retention.ts';
 import { lastReportedBackup } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import {
@@ -32,17 +33,15 @@ import {
 } from './recorder.ts';
 
 /** Creates or deletes a base snapshot of a history (continuous backup). */
-export interface BaseStep {
-  readonly kind: 'CreateBase' | 'DeleteBase';
-  readonly snapshot: EtcdSnapshot;
-}
+export type BaseStep = { readonly kind: 'CreateBase'; readonly snapshot: EtcdSnapshot } | RetentionStep;
 
 /** Plans the creation of a base snapshot that is due, or else the deletion of one that is expired or failed. */
 export function baseSteps(o: ObservedHistory): readonly BaseStep[] {
   if (isBaseDue(o)) return [{ kind: 'CreateBase', snapshot: buildBaseSnapshot(o) }];
   // A Pod deletes the data of each snapshot, so there is one at a time.
   const [snapshot] = o.bases.some((each) => hasRecentDeletion(each, o.now)) ? [] : deletableBases(o);
-  return snapshot === undefined ? [] : [{ kind: 'DeleteBase', snapshot }];
+  const step = retentionStep(o.bases, snapshot);
+  return step === undefined ? [] : [step];
 }
 
 /**

@@ -11,6 +11,7 @@ import type { HistoryMetricValues } from '../../process/history-metrics.ts';
 import { splitKey } from '../../values/object-key.ts';
 import { createFirstAcceptedPod } from '../agent-pod/create.ts';
 import type { ReconcilePorts } from '../runtime/generic-controller.ts';
+import { executeRetentionStep } from '../shared/retention.ts';
 import { baseSteps, type BaseStep } from './bases.ts';
 import { markDataSteps, type MarkDataStep } from './missing-data.ts';
 import { observeHistory, type HistorySources } from './observe.ts';
@@ -119,11 +120,8 @@ function execute(kube: Kube, step: Step): Promise<unknown> {
     const metadata = { uid: uidOf(step.snapshot), annotations: { [annotations.dataMissing]: step.missingSince } };
     return kube.patch(etcdSnapshots, nameOfObject(step.snapshot), { metadata });
   }
-  if ('snapshot' in step) {
-    const { kind, snapshot } = step;
-    if (kind === 'CreateBase') return kube.create(etcdSnapshots, snapshot);
-    return kube.delete(etcdSnapshots, nameOfObject(snapshot), uidOf(snapshot));
-  }
+  if (step.kind === 'CreateBase') return kube.create(etcdSnapshots, step.snapshot);
+  if ('snapshot' in step) return executeRetentionStep(kube, step);
   const { kind, pod } = step;
   if (kind === 'StopRecorder') {
     const metadata = { uid: uidOf(pod), annotations: { [annotations.outOfMemoryTime]: step.time } };

@@ -20,6 +20,7 @@ import {
 } from '../runtime/generic-controller.ts';
 import { clockOf, type ControllerOptions } from '../runtime/options.ts';
 import type { GuardedWriter } from '../runtime/status.ts';
+import { executeRetentionStep } from '../shared/retention.ts';
 import { destinationOf } from './claims.ts';
 import { areClaimsUnchanged, observeSchedule } from './observe.ts';
 import type { ObservedSchedule } from './observed.ts';
@@ -127,7 +128,7 @@ async function executeScheduleStep(kube: Kube, schedule: EtcdSnapshotSchedule, s
     await kube.patch(etcdSnapshots, { namespace, name }, { metadata: { uid, resourceVersion }, spec });
     return;
   }
-  await kube.delete(etcdSnapshots, { namespace, name }, uid);
+  await executeRetentionStep(kube, step);
 }
 
 /**

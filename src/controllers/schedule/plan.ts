@@ -11,6 +11,7 @@ import { durationMs } from '../../values/duration.ts';
 import { latestPastTime, timeSince, isCreatedAfter, isMachineZone, parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { restrictionsOf, violationOf } from '../../crd/helpers/destination-policy.ts';
+import { retentionStep, type RetentionStep } from '../shared/retention.ts';
 import { destinationOf, hasLostClaim, nextClaimOf } from './claims.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { minuteMs, nameTimeOf } from './run-names.ts';
@@ -30,7 +31,8 @@ import {
 export type ScheduleStep =
   | { readonly kind: 'create'; readonly due: number; readonly nameTime: number }
   | { readonly kind: 'mark'; readonly snapshot: EtcdSnapshot; readonly seenAt: number }
-  | { readonly kind: 'correct' | 'delete'; readonly snapshot: EtcdSnapshot };
+  | { readonly kind: 'correct'; readonly snapshot: EtcdSnapshot }
+  | RetentionStep;
 
 /** What a reconcile decides for an EtcdSnapshotSchedule: its state, its next run, and at most one write. */
 export interface SchedulePlan {
@@ -47,6 +49,13 @@ export interface SchedulePlan {
 
 /** Decides what a reconcile does for an EtcdSnapshotSchedule: its state, its next run, and at most one write. */
 export function planSchedule(o: ObservedSchedule): SchedulePlan {
+  const plan = planByState(o);
+  // Also a schedule that deletes nothing takes back the mark of an interrupted retention.
+  const step = plan.step ?? retentionStep(o.snapshots);
+  return step === undefined ? plan : { ...plan, step };
+}
+
+function planByState(o: ObservedSchedule): SchedulePlan {
   const { spec } = o.schedule;
   if (o.isNamespaceEnding === true) return { state: 'ready', ...withStandardMessage('NamespaceDeleting') };
   const problem = specProblemOf(o);
@@ -132,7 +141,7 @@ function markStep(o: ObservedSchedule): ScheduleStep | undefined {
 /** Also while a run waits: on a full volume, the running snapshot needs that space. */
 function deleteStep(o: ObservedSchedule): ScheduleStep | undefined {
   const [old] = snapshotsToDelete(o);
-  return old === undefined || isDeleting(o) ? undefined : { kind: 'delete', snapshot: old };
+  return old === undefined || isDeleting(o) ? undefined : retentionStep(o.snapshots, old);
 }
 
 /**

@@ -13,6 +13,7 @@ import {
   isSnapshotBeingDeleted,
   hasUnobservedEdit,
   isSnapshotFinished,
+  needsSnapshotFinalizer,
   possibleDataLocationOf,
 } from './assess/state.ts';
 import { withKeptSettings } from './rules/settings.ts';
@@ -48,9 +49,12 @@ function deferIfCrowded({ isCrowded }: ObservedSnapshot, plan: SnapshotPlan): Sn
  * missing data.
  */
 function planCleanup({ snapshot, agents }: ObservedSnapshot): SnapshotPlan {
-  const present = snapshot.spec.deletionPolicy === 'Delete';
-  const needsFinalizer = !isSnapshotBeingDeleted(snapshot) && present !== hasSnapshotFinalizer(snapshot);
-  const steps = [...deleteAgentSteps(agents), ...(needsFinalizer ? [{ kind: 'SetFinalizer', present } as const] : [])];
+  const present = needsSnapshotFinalizer(snapshot);
+  const isFinalizerWrong = !isSnapshotBeingDeleted(snapshot) && present !== hasSnapshotFinalizer(snapshot);
+  const steps = [
+    ...deleteAgentSteps(agents),
+    ...(isFinalizerWrong ? [{ kind: 'SetFinalizer', present } as const] : []),
+  ];
   const data = dataPresenceChangeOf(snapshot);
   return data === undefined ? { steps } : { steps, data };
 }

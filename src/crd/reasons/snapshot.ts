@@ -15,7 +15,9 @@ export const snapshotReasons = {
   TakingSnapshot: work('An agent copies the database of a member into the store.'),
   VerifyingSnapshot: work('The operator restores the snapshot to a temporary volume, and compares the data.'),
   FindingSnapshot: work('The EtcdSnapshot came back without its status. An agent looks for its data in the store.'),
-  DeletingSnapshot: work('The EtcdSnapshot is being deleted, and its data if `deletionPolicy` is Delete.'),
+  DeletingSnapshot: work(
+    'The EtcdSnapshot is being deleted, and its data if `deletionPolicy` is Delete or its retention has expired it.',
+  ),
   StoreUnreachable: waiting(
     'The store of a snapshot does not answer.',
     'Check the endpoint in the destination, and whether a NetworkPolicy blocks the Pods of agents. The operator tries again by itself.',

@@ -10,15 +10,13 @@ import { maxClusterNameLength, maxOperationNameLength, patterns } from './patter
 import { choice, flag, integer, list, object, opaque, size, text, time, openEnum, type CELRule } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
 
-/**
- * Builds the schema of a snapshot's `deletionPolicy`: whether its data is deleted with the EtcdSnapshot, or retained.
- */
-export const deletionPolicySchema = (byDefault: 'Retain' | 'Delete') =>
+/** It has no default, because neither value says that only the retention deletes data. */
+export const deletionPolicySchema = Type.Optional(
   choice(
-    `What happens to the data in the store when the EtcdSnapshot is deleted. The newest good snapshot of a cluster always stays. All data stays when the namespace or the CRD is deleted. Default: ${byDefault}.`,
+    'What happens to the data in the store when the EtcdSnapshot is deleted. Absent: it stays, unless the retention of a schedule deletes the EtcdSnapshot. Retain: it always stays. Delete: it is deleted, but that of a base snapshot only by the retention of the continuous backup. The newest good snapshot of a cluster always stays. All data stays when the namespace or the CRD is deleted.',
     ['Retain', 'Delete'],
-    { default: byDefault },
-  );
+  ),
+);
 
 /**
  * The schema fields for how a snapshot is taken, such as destination and compression. Schedules have the same fields in
@@ -55,7 +53,7 @@ const snapshotSpecSchema = object('What to save, and where. A change starts a fa
     rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.operationCluster }],
   }),
   ...snapshotFields,
-  deletionPolicy: deletionPolicySchema('Retain'),
+  deletionPolicy: deletionPolicySchema,
 });
 
 /** The schema of the last failed attempt in an EtcdSnapshot's status. */

@@ -51,7 +51,7 @@ const templateSchema = object(
     ),
     spec: object(
       'The spec of the EtcdSnapshots, without clusterName.',
-      { ...snapshotFields, deletionPolicy: deletionPolicySchema('Delete') },
+      { ...snapshotFields, deletionPolicy: deletionPolicySchema },
       { default: {} },
     ),
   },

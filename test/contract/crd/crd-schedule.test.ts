@@ -46,7 +46,7 @@ test('a schedule gets its defaults, and data is deleted with its snapshots', asy
       immediate: false,
       startingDeadline: '10m',
       failedHistoryLimit: 3,
-      template: { spec: { compression: 'Zstd', verify: 'Checksum', timeout: '1h', deletionPolicy: 'Delete' } },
+      template: { spec: { compression: 'Zstd', verify: 'Checksum', timeout: '1h' } },
     },
     status: { observedGeneration: -1 },
   });
@@ -66,7 +66,8 @@ test('the API server takes the snapshots of a schedule, also with the longest na
   };
   const answer = await env.api.create(`${snapshotsPath}?${strictValidation}`, snapshot);
   expect([answer.status, answer.message]).toEqual([201, '']);
-  expect(answer.object['spec']).toMatchObject({ clusterName: 'etcd', verify: 'None', deletionPolicy: 'Delete' });
+  expect(answer.object['spec']).toMatchObject({ clusterName: 'etcd', verify: 'None' });
+  expect(answer.object['spec']).not.toHaveProperty('deletionPolicy');
 });
 
 describe('taken', () => {

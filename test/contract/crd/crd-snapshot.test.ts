@@ -50,7 +50,6 @@ describe('taken', () => {
         verify: 'Checksum',
         timeout: '1h',
         ignoreAlarms: false,
-        deletionPolicy: 'Retain',
       },
       status: { observedGeneration: -1 },
     });
@@ -112,5 +111,6 @@ test('everything can be corrected until the snapshot is complete, and then no lo
   expect((await report({ observedGeneration: 2, result: 'Succeeded' })).status).toBe(200);
   expect(validationMessages(await change({ clusterName: 'etcd' }))).toEqual([messages.snapshotCluster]);
   expect((await change({ deletionPolicy: 'Delete' })).status).toBe(200);
+  expect((await change({ deletionPolicy: null })).object['spec']).not.toHaveProperty('deletionPolicy');
   expect(validationMessages(await report({ result: 'Failed' }))).toEqual([messages.snapshotKept]);
 });

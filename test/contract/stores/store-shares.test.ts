@@ -175,5 +175,5 @@ describe('a share of other users', () => {
 
 test.each(['ENOSPC', 'EDQUOT'] as const)('%s names the PVC, and the remedy', async (fsync) => {
   const found = await results({ volume: await newVolume(), steps: [['write', 'db', 'text']] }, { fsync });
-  expect(found).toEqual([{ code: 'Refused', message: expect.stringContaining('Expand the PVC backups, or delete') }]);
+  expect(found).toEqual([{ code: 'Refused', message: expect.stringContaining('Expand the PVC backups, or lower') }]);
 });

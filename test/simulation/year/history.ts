@@ -9,9 +9,10 @@ import type { HistoryState } from '../../../src/agent/protocol/record-task.ts';
 import { baseSteps } from '../../../src/controllers/history/bases.ts';
 import type { ObservedHistory } from '../../../src/controllers/history/observed.ts';
 import { recorderSteps } from '../../../src/controllers/history/recorder.ts';
+import { expiryMarkOf } from '../../../src/controllers/shared/retention.ts';
 import { nextHistoryNote } from '../../../src/controllers/history/report.ts';
 import { historyNoteKey, type HistoryNote } from '../../../src/crd/helpers/history-note.ts';
-import { isHistoryBase } from '../../../src/crd/labels.ts';
+import { annotations, isHistoryBase } from '../../../src/crd/labels.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { clusterID } from '../../support/loop/schedules.ts';
@@ -81,7 +82,7 @@ export class ContinuousBackup {
     return { runs: this.runs, voids: [], snapshots, now: this.#world.agentTime };
   }
 
-  /** One reconcile of the controller. Returns whether it has created or deleted a base snapshot. */
+  /** One reconcile of the controller. Returns whether it has written a base snapshot. */
   reconcile(): boolean {
     const world = this.#world;
     const o = this.#observe();
@@ -89,7 +90,9 @@ export class ContinuousBackup {
     const steps = baseSteps(o);
     for (const { kind, snapshot } of steps) {
       if (kind === 'CreateBase') world.create(snapshot);
-      else world.delete(snapshot);
+      else if (kind === 'delete') world.delete(snapshot);
+      else if (kind === 'markExpired') world.patch(snapshot, expiryMarkOf(snapshot));
+      else world.removeAnnotation(snapshot, annotations.expired);
     }
     this.note = nextHistoryNote(o, {}) ?? this.note;
     const status = { observedGeneration: 1, clusterID, backup: this.note?.backup ?? {} };

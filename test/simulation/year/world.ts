@@ -108,6 +108,11 @@ export class World {
     else this.snapshots.set(name, { ...before, metadata });
   }
 
+  removeAnnotation(snapshot: EtcdSnapshot, key: string): void {
+    const { [key]: _, ...annotations } = snapshot.metadata?.annotations ?? {};
+    this.snapshots.set(snapshot.metadata?.name ?? '', { ...snapshot, metadata: { ...snapshot.metadata, annotations } });
+  }
+
   delete(snapshot: EtcdSnapshot): void {
     this.patch(snapshot, { deletionTimestamp: rfc3339(this.clock.now) });
   }

@@ -9,9 +9,16 @@ import { releasedLines, releasedPath } from '../../support/released.ts';
 
 /** Changes that are made on purpose. Stored objects have these values, so only a new manifest means something else. */
 const removedDefaults = new Set(
-  ['tls.client', 'tls.client.mode', 'tls.peer', 'tls.peer.mode', 'auth.enabled', 'networkPolicy.enabled'].map(
-    (field) => `v1alpha1.spec.${field}: default`,
-  ),
+  [
+    'tls.client',
+    'tls.client.mode',
+    'tls.peer',
+    'tls.peer.mode',
+    'auth.enabled',
+    'networkPolicy.enabled',
+    'deletionPolicy',
+    'template.spec.deletionPolicy',
+  ].map((field) => `v1alpha1.spec.${field}: default`),
 );
 
 test.each(readdirSync(releasedPath('crd')))('the CRD breaks nothing of %s', (file) => {

@@ -1,6 +1,7 @@
 // Questions about an EtcdSnapshot. Pure.
 import { snapshotPrefixOf } from '../../../agent/protocol/names.ts';
 import { hasCorruptAlarm } from '../../../agent/protocol/snapshot-match.ts';
+import { deletesDataWithObject } from '../../../crd/helpers/deletion-policy.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/schema/etcdsnapshot.ts';
 import { isMarkedAsMisdated, labels, snapshotFinalizer } from '../../../crd/labels.ts';
 import { isInFuture, parseTimeMs } from '../../../values/time.ts';
@@ -14,6 +15,10 @@ export const deletedAt = ({ metadata }: EtcdSnapshot): number => parseTimeMs(met
 /** Whether it has our finalizer, with which the EtcdSnapshot exists until its data is deleted. */
 export const hasSnapshotFinalizer = ({ metadata }: EtcdSnapshot): boolean =>
   metadata?.finalizers?.includes(snapshotFinalizer) === true;
+
+/** Whether it is to have our finalizer. With it, an Event also says why data stays in spite of the policy Delete. */
+export const needsSnapshotFinalizer = (snapshot: EtcdSnapshot): boolean =>
+  snapshot.spec.deletionPolicy === 'Delete' || deletesDataWithObject(snapshot);
 
 /** Whether the EtcdSnapshot has succeeded. A failed one is not complete. */
 export const isSnapshotComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
@@ -43,13 +48,13 @@ export function isSnapshotFinished(snapshot: EtcdSnapshot): boolean {
 }
 
 /**
- * Whether the EtcdSnapshot is being deleted with the policy Delete, so that its data in the store goes too, unless
- * something protects it.
+ * Whether the EtcdSnapshot is being deleted in such a way that its data in the store goes too, unless something
+ * protects it.
  */
 export const deletesData = (snapshot: EtcdSnapshot): boolean =>
   isSnapshotBeingDeleted(snapshot) &&
   hasSnapshotFinalizer(snapshot) &&
-  snapshot.spec.deletionPolicy === 'Delete' &&
+  deletesDataWithObject(snapshot) &&
   possibleDataLocationOf(snapshot) !== undefined;
 
 /**

@@ -4,6 +4,7 @@ import type { Destination } from '../../../crd/schema/destination.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { editedDestination, isSameStore, alternativeDestination } from '../../../crd/helpers/same-store.ts';
+import { deletesDataWithObject } from '../../../crd/helpers/deletion-policy.ts';
 import { isStoredFor, type Violation } from '../../../crd/helpers/destination-policy.ts';
 import { restrictionViolationOf } from '../assess/destinations.ts';
 import { planAttempt, planStoreAgent, deleteAgentSteps, waitingPlan, type AgentJob } from './attempt.ts';
@@ -21,7 +22,8 @@ export function planSnapshotDeletion(o: ObservedSnapshot): SnapshotPlan {
   const location = possibleDataLocationOf(o.snapshot);
   if (location === undefined)
     return planRemoveFinalizer(o, 'DeletingSnapshot', 'No data is deleted with this EtcdSnapshot.');
-  if (spec.deletionPolicy !== 'Delete') return planKeepData(o, 'the deletion policy is Retain');
+  if (spec.deletionPolicy === 'Retain') return planKeepData(o, 'the deletion policy is Retain');
+  if (!deletesDataWithObject(o.snapshot)) return planKeepData(o, 'only the retention deletes it');
   if (o.isNeededAsNewest === true)
     return waitingPlan(
       'KeepingData',

@@ -21,7 +21,13 @@ import type { AgentCertificateRequest } from '../identity.ts';
 import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';
 import type { HealthyMember, ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
-import { nextAttemptNumber, hasSnapshotFinalizer, startedAt, storedLocationOf } from '../assess/state.ts';
+import {
+  nextAttemptNumber,
+  hasSnapshotFinalizer,
+  needsSnapshotFinalizer,
+  startedAt,
+  storedLocationOf,
+} from '../assess/state.ts';
 import { restrictionViolationOf } from '../assess/destinations.ts';
 import { uriOf } from '../assess/uri.ts';
 import { planVerification } from './verifying.ts';
@@ -120,7 +126,7 @@ const lacksDecryptionKey = ({ spec }: EtcdSnapshot, recipients: readonly string[
 /** Plans the upload of a snapshot: checks destination and keys, sets the finalizer, and then runs an attempt. */
 function planUpload(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   const { snapshot } = o;
-  const { clusterName, deletionPolicy, compression, verify, ignoreAlarms } = snapshot.spec;
+  const { clusterName, compression, verify, ignoreAlarms } = snapshot.spec;
   const destination = snapshot.spec.destination ?? cluster.spec.backup?.destination;
   if (destination === undefined) {
     return waitingPlan(
@@ -136,7 +142,7 @@ function planUpload(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   const recipients = recipientsFor(o, cluster);
   if (lacksDecryptionKey(snapshot, recipients)) return waitingPlan('CannotVerify', reasons.CannotVerify.meaning);
   const work = snapshotJobOf(o, { cluster, how: { destination, compression, recipients, verify, ignoreAlarms } });
-  const present = deletionPolicy === 'Delete';
+  const present = needsSnapshotFinalizer(snapshot);
   // Before the first byte is stored: otherwise the EtcdSnapshot could be deleted and leave its data.
   if (present !== hasSnapshotFinalizer(snapshot)) return workingPlan(work, '', [{ kind: 'SetFinalizer', present }]);
   return withMissingSecret(o, planAttempt(o, work));

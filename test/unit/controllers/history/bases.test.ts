@@ -2,6 +2,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { SnapshotListLog } from '../../../../src/agent/history/record/snapshot-list-log.ts';
 import { agentContainer } from '../../../../src/agent/protocol/task.ts';
+import { deletesData } from '../../../../src/controllers/snapshot/assess/state.ts';
+import { deletesDataWithObject } from '../../../../src/crd/helpers/deletion-policy.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { isDataMissing } from '../../../../src/crd/labels.ts';
 import { labels, snapshotAppName } from '../../../../src/crd/labels.ts';
@@ -23,6 +25,10 @@ import {
 import { destination, SnapshotControllerHarness, taskOf } from '../../../support/loop/snapshots.ts';
 
 const count = async (env: HistoryTestEnv): Promise<number> => (await env.bases()).length;
+
+/** The bases that are not being deleted. No controller of snapshots runs here, so the others keep their finalizer. */
+const staying = async (env: HistoryTestEnv) =>
+  (await env.bases()).filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
 
 const replaying = (env: HistoryTestEnv, transactions: number, bytes = 1): RecorderReport => ({
   newestBase: { manifest: manifestOf('first', env.begin), time: rfc3339(env.begin), transactions, bytes },
@@ -221,9 +227,8 @@ test('a base that has failed gets a successor, and then goes', async () => {
   await histories.pass();
   env.now += hour;
   await env.completeSnapshots({ result: 'Failed' });
-  await histories.pass();
-  await histories.pass();
-  expect((await env.bases()).map(({ status }) => status?.result)).toEqual([undefined]);
+  for (let times = 0; times < 3; times += 1) await histories.pass();
+  expect((await staying(env)).map(({ status }) => status?.result)).toEqual([undefined]);
 });
 
 test.each<[string, object, number]>([
@@ -330,15 +335,32 @@ describe('deletion', () => {
     await env.patchClusterStatus({ backup: { oldestBase } });
     const passes = async (): Promise<number> => {
       for (let times = 0; times < 4; times += 1) await histories.pass();
-      return count(env);
+      return (await staying(env)).length;
     };
-    return { env, passes, oldest, manifests };
+    return { env, histories, passes, oldest, manifests };
   }
 
   test('the operator never deletes the base of the oldest moment', async () => {
     const { env, passes, manifests } = await afterDays();
     await passes();
-    expect((await env.bases()).map(({ status }) => status?.location?.manifest)).toEqual(manifests.slice(1));
+    expect((await staying(env)).map(({ status }) => status?.location?.manifest)).toEqual(manifests.slice(1));
+  });
+
+  test('the data of the expired base goes with it, and that of no other would', async () => {
+    const { env, passes } = await afterDays();
+    await passes();
+    const bases = await env.bases();
+    expect(bases.map(deletesData)).toEqual([true, false, false, false, false]);
+    expect(bases.filter(deletesDataWithObject)).toHaveLength(1);
+  });
+
+  test('a base that is needed again before its deletion keeps its data', async () => {
+    const { env, histories, passes, oldest } = await afterDays();
+    await histories.pass();
+    expect((await staying(env)).filter(deletesDataWithObject)).toHaveLength(1);
+    await env.recorderReports({ oldestBase: oldest });
+    expect(await passes()).toBe(5);
+    expect((await env.bases()).filter(deletesDataWithObject)).toEqual([]);
   });
 
   type Days = Awaited<ReturnType<typeof afterDays>>;
