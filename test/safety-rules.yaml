@@ -397,6 +397,7 @@ test/unit/etcd/first-index.test.ts:
 test/unit/controllers/cluster/report/highest-index.test.ts:
   - the status keeps the raft index of members that no longer answer
 test/unit/controllers/cluster/observe/restore-source.test.ts:
+  - a restore without revisionJump takes its revision from the clock
   - a growing raft index does not start a restore again
   - without a choice of a person, verified snapshots go first
   - the snapshot of another etcd cluster never comes back by itself

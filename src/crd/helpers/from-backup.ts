@@ -29,13 +29,6 @@ export function restoreOfOwnBackup({
   return withoutUndefined<Restore>({ source: 'Location', location, target: 'Newest', decryptionSecret, acceptLoss });
 }
 
-/**
- * Whether restores derive the new etcd revision from the current time, as with `bootstrap.fromBackup`.
- * It stays so after that field is removed: a fixed revision jump would go back below such a revision.
- */
-export const takesRevisionFromClock = ({ spec, status }: EtcdCluster): true | undefined =>
-  status?.revisionFromClock === true || fromBackupPolicy(spec) !== 'Never' ? true : undefined;
-
 /** Whether the cluster bootstraps without data of a snapshot or of an old member. */
 export const startsEmpty = ({ restore, survivors }: NonNullable<EtcdClusterStatus['bootstrap']>): boolean =>
   restore === undefined && survivors === undefined;

@@ -20,7 +20,7 @@ export const replaceAfterMs = ({ recovery: { replaceAfter } }: EtcdClusterSpec):
 export const pendingRestoreOf = ({ spec, status }: EtcdCluster): Restore | undefined =>
   status?.clusterID === undefined ? spec.bootstrap?.restore : status.restore?.bootstrap.restore;
 
-/** The default of `revisionJump` for a first restore. */
+/** The revisions that a restore without `revisionJump` skips at least, if the clock is behind the data. */
 export const defaultRevisionJump = 1_000_000_000;
 
 export const isPointInTimeRestore = ({ target = 'Snapshot' }: Restore): boolean => target !== 'Snapshot';

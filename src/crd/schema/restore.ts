@@ -132,7 +132,7 @@ const buildRestoreSchema = (description: string, ...rules: readonly (typeof defa
       decryptionSecret: decryptionSecretField,
       revisionJump: Type.Optional(
         integer(
-          'Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster, or more to get above status.highestRevision. With bootstrap.fromBackup, the default follows the clock. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default.',
+          'Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: up to a revision of 13 or 14 digits that follows the clock, so that no restore uses a revision twice. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default.',
           { minimum: 0 },
         ),
       ),

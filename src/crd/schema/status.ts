@@ -280,7 +280,7 @@ export const clusterStatusSchema = object(
     originalUID: Type.Optional(text('After an adoption of PVCs: the UID of the first EtcdCluster that had this data.')),
     revisionFromClock: Type.Optional(
       flag(
-        'Restored data continues at a revision that follows the clock. True once the spec has had bootstrap.fromBackup.',
+        'True once the data was restored. After a rollback, version 0.4.0 of the operator then also takes the revision of a restore from the clock.',
       ),
     ),
     integrity: Type.Optional(integrityStatusSchema),

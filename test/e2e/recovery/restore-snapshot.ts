@@ -136,7 +136,7 @@ export const restoreInPlace: Scenario = {
     const { restoredSnapshot = '' } = status?.bootstrap ?? {};
     assertInvariant(restoredSnapshot.includes('/first_'), `the cluster has the data of ${restoredSnapshot}`);
     assertInvariant(status?.highestRaftIndex !== undefined, 'the raft index has started from the beginning');
-    assertInvariant(status.highestRevision === 1e9, 'the status lacks the revision for the next restore');
+    assertInvariant((status.highestRevision ?? 0) > 1e12, 'the status lacks the revision of the clock');
     await hasAll(run, 'etcd', written, names);
   },
 };

@@ -26,7 +26,7 @@ export async function recoverAsPod(env: RealTestEnv, minor: Minor, from: string,
     await saveCloneSnapshot({ kind: 'Save', ...volume, copy }, { ...tools, progress: () => undefined });
   }
   await runRestore(minor, { version: env.version, name, peerURL, folder, token: 'new', revisionJump: 1_000 });
-  const done = await finishRestore({ kind: 'Finish', ...volume, copy, auth: 'Keep' });
+  const done = await finishRestore({ kind: 'Finish', ...volume, copy, auth: 'Keep', revisionFromClock: true });
   expect(done).toMatchObject({ ok: true, isRestored: true });
   expect(await readdir(env.folder)).not.toContain(basename(copy));
   return place;

@@ -86,7 +86,8 @@ interface RestoredMemberInput {
   readonly replacedIndex?: number | undefined;
   /** From `status.highestRevision`. */
   readonly replacedRevision?: number | undefined;
-  readonly revisionFromClock?: true | undefined;
+  /** Set for the Pod, and not for its hash. */
+  readonly revisionFromClock?: true;
   /** Data without authentication is refused, whatever the restore says. */
   readonly needsAuth?: boolean;
 }
@@ -99,15 +100,18 @@ export type RestorePodInput = RestoreContainerInput &
   (SnapshotRestoreInput | SurvivorRestoreInput);
 
 /**
- * The revision jump after so many replacements of the data. Each jump is larger than all earlier ones together.
- * Otherwise a second restore of the same data has the revisions of the first one again, and clients that watched in
- * between miss changes.
+ * The revision jump after so many replacements of the data, which stays where the clock is behind the data. Each jump is
+ * larger than all earlier ones together. Otherwise a second restore of the same data has the revisions of the first one
+ * again, and clients that watched in between miss changes.
  */
 const revisionJumpAfter = (replaced = 0): number => defaultRevisionJump * 2 ** replaced;
 
 /** Builds the Pod that restores a snapshot, or the data of a surviving member, to the PVC of the first member. */
 export const desiredRestorePod = (input: RestorePodInput): Pod =>
-  buildRestorePod(input, restorePodHash(input), { ...restorePodSpec(input), ...peerHostAlias(input) });
+  buildRestorePod(input, restorePodHash(input), {
+    ...restorePodSpec({ ...input, revisionFromClock: true }),
+    ...peerHostAlias(input),
+  });
 
 /**
  * Resolves the peer host to loopback, for versions whose restore tool looks it up. In a restore in place, the Service
@@ -160,7 +164,6 @@ export function restorePodHash(input: RestorePodInput): string {
     program: placeholderProgram,
     replacedIndex: undefined,
     replacedRevision: undefined,
-    revisionFromClock: undefined,
   };
   return 'survivor' in stable
     ? hash([restorePodSpec(stable)])

@@ -1,5 +1,5 @@
 // The whole status of an EtcdCluster, from an observation and its plan. Pure.
-import { takesRevisionFromClock } from '../../../crd/helpers/from-backup.ts';
+import { hasRestoredData } from '../../../crd/helpers/from-backup.ts';
 import type { EtcdClusterStatus, StepStatus } from '../../../crd/schema/etcdcluster.ts';
 import { failuresTolerated } from '../../../etcd/quorum.ts';
 import { compareVersionStrings } from '../../../etcd/upgrade-path.ts';
@@ -81,7 +81,7 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     originalUID: originalUIDOf(o),
     highestRaftIndex: highestSeen(o, 'raftIndex', o.cluster.status?.highestRaftIndex),
     highestRevision: highestSeen(o, 'headerRevision', o.cluster.status?.highestRevision),
-    revisionFromClock: takesRevisionFromClock(o.cluster),
+    revisionFromClock: o.cluster.status?.revisionFromClock === true || hasRestoredData(o.cluster) || undefined,
     integrity: integrityStatus(o),
     quorumLoss: quorumLossStatusOf(o),
     lastSnapshot: lastSnapshotStatus(o),

@@ -1,6 +1,5 @@
 // What the restore Pod of a member is built from: the request, the spec, and what the status knows of the replaced
 // cluster. Pure.
-import { takesRevisionFromClock } from '../../../../crd/helpers/from-backup.ts';
 import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
 import { durationMs } from '../../../../values/duration.ts';
 import { rfc3339 } from '../../../../values/time.ts';
@@ -38,7 +37,6 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
     token,
     program,
     replacedRevision: highestRevision,
-    revisionFromClock: takesRevisionFromClock(o.cluster),
     maxDatabaseBytes: backupSizeThatGrows(o),
     ...place,
   };

@@ -219,6 +219,15 @@ test('the agent learns the raft index of the old members, and its growth does no
   expect(restorePodHash({ ...input, replacedIndex: 2 ** 50 })).toBe(restorePodHash(input));
 });
 
+test('a restore takes its revision from the clock, unless it has its own jump or etcd cannot jump', () => {
+  expect(tasks({}).at(-1)).toMatchObject({ kind: 'Finish', revisionFromClock: true });
+  for (const change of [
+    { version: '3.4.16' },
+    ...[0, 5].map((revisionJump) => ({ restore: { ...fromSnapshot, revisionJump } })),
+  ])
+    expect(tasks(change).at(-1)).not.toHaveProperty('revisionFromClock');
+});
+
 test('the restore gets the revision of the replaced cluster, unless it has no default jump', () => {
   const replacedRevision = 5e9;
   expect(tasks({ replacedRevision }).at(-1)).toMatchObject({ kind: 'Finish', replacedRevision });

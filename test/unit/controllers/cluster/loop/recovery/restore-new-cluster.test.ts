@@ -111,6 +111,18 @@ test('the last error stays in the status while the restore is tried again', asyn
   expect(textOf(await planOf(env))).not.toContain('The key has ended');
 });
 
+test('a restore without fromBackup takes its revision from the clock, and the status says so', async () => {
+  const env = await begin(fromSnapshot, 1);
+  const pods: string[] = [];
+  env.admit = (_, object) => {
+    if (object.metadata.name?.endsWith('-restore') === true) pods.push(JSON.stringify(object));
+    return object;
+  };
+  await untilSettled(env, new TestOperator(env));
+  expect(pods).toEqual([expect.stringContaining('revisionFromClock')]);
+  expect((await env.cluster()).status?.revisionFromClock).toBe(true);
+});
+
 const container = { image: '', imageID: '', ready: false, restartCount: 0 };
 const restorePodOf = async ({ others }: TestEnv) =>
   (await others.list(podKind, { namespace: at.namespace })).items.find(isRestorePod);
