@@ -1048,6 +1048,10 @@ test/unit/controllers/cluster/report/printed-commands.test.ts:
   - a truncated message has no part of a command
 test/unit/plugin/untrusted-text.test.ts:
   - no command of the plugin prints a control character or a line that an object has chosen
+test/unit/plugin/operations.test.ts:
+  - without a terminal, a command that can discard data needs --yes
+test/unit/plugin/confirmation.test.ts:
+  - the plugin asks on a terminal, also if its output is redirected
 test/unit/plugin/recovery-target.test.ts:
   - a time that the clocks show twice is not guessed
   - a time in the future is refused

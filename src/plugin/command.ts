@@ -6,6 +6,7 @@ import { etcdClusters, etcdUsers, group, apiVersion } from '../crd/kinds.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
 import type { KubeObject } from '../kube/objects.ts';
 import { formatShortList } from '../values/sentence.ts';
+import type { Consequence } from './consequences.ts';
 import { CliError, Kubectl, nameArgument } from './kubectl.ts';
 
 /** A subcommand of the kubectl plugin: its usage, help, options and implementation. */
@@ -38,7 +39,7 @@ export interface Invocation {
   readonly say: (text: string) => void;
   /** The same for standard error. */
   readonly warn: (text: string) => void;
-  /** Asks a question, and resolves to true for yes. Absent without a terminal. */
+  /** Asks a question, and resolves to true for yes. Absent if standard input is no terminal. */
   readonly ask?: ((question: string) => Promise<boolean>) | undefined;
 }
 
@@ -114,15 +115,19 @@ export function printIfPaused({ say }: Invocation, cluster: EtcdCluster): void {
 export const namespaceFlagOf = ({ metadata }: EtcdCluster): string => `--namespace=${metadata?.namespace ?? ''}`;
 
 /** The option of commands that call `confirm`. */
-export const yesOption = { yes: { type: 'boolean', short: 'y', does: 'do not ask for confirmation' } } as const;
+export const yesOption = {
+  yes: { type: 'boolean', short: 'y', does: 'do not ask for confirmation' },
+} as const;
 
 /**
- * Asks before a destructive change, and throws a CliError unless the user agrees. Asks only on a terminal, so scripts
- * need no --yes.
+ * Asks before a disruptive change, and throws a CliError unless the user agrees. Without a terminal, only --yes agrees
+ * to a change that can discard data.
  */
-export async function confirm({ options, ask }: Invocation, consequence: string): Promise<void> {
-  if (options['yes'] === true || ask === undefined) return;
-  if (!(await ask(`${consequence} Continue?`))) throw new CliError('Nothing has changed.');
+export async function confirm({ options, ask }: Invocation, { warning, discardsData }: Consequence): Promise<void> {
+  if (options['yes'] === true) return;
+  if (ask === undefined && discardsData)
+    throw new CliError([warning, 'Nothing has changed. To confirm this without a terminal, add --yes.']);
+  if (ask !== undefined && !(await ask(`${warning} Continue?`))) throw new CliError('Nothing has changed.');
 }
 
 /** The options that are passed on to kubectl as they are. */

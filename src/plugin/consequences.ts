@@ -1,33 +1,66 @@
-// Which EtcdOperations are destructive, and what the user must know before confirming one. Pure.
+// Which changes the user must confirm, what the user must know first, and which can discard data. Pure.
 import type { EtcdOperationSpec } from '../crd/schema/etcdoperation.ts';
+import type { EtcdUser } from '../crd/schema/etcduser.ts';
 import { formatList } from '../values/sentence.ts';
 
-/**
- * The confirmation warning that says what an EtcdOperation destroys in this cluster. Undefined: it needs no
- * confirmation.
- */
+/** What the user confirms. */
+export interface Consequence {
+  readonly warning: string;
+  /** Whether keys, their old values, or the copy of a member can be lost. Then a script needs --yes. */
+  readonly discardsData: boolean;
+}
+
+const discarding = (warning: string): Consequence => ({ warning, discardsData: true });
+const disrupting = (warning: string): Consequence => ({ warning, discardsData: false });
+
+/** The consequence of an EtcdOperation for this cluster. Undefined: it needs no confirmation. */
 export function consequenceOf(
   { type, member, compact, givenUp }: Omit<EtcdOperationSpec, 'clusterName'>,
   cluster: string,
-): string | undefined {
+): Consequence | undefined {
   switch (type) {
     case 'Defragment':
       return compact === true
-        ? `This deletes the old values of all keys in ${cluster}. Clients that watch from an old revision must list again.`
+        ? discarding(
+            `This deletes the old values of all keys in ${cluster}. Clients that watch from an old revision must list again.`,
+          )
         : undefined;
     case 'RecoverQuorum':
-      return `${cluster} continues with the data of one member, and loses the writes that only others have.${givenUpWarning(givenUp)}`;
+      return discarding(
+        `${cluster} continues with the data of one member, and loses the writes that only others have.${givenUpWarning(givenUp)}`,
+      );
     case 'ReplaceMember':
-      return `${member ?? ''} leaves ${cluster} for good, and a new member replaces it.`;
+      return discarding(`${member ?? ''} leaves ${cluster} for good, and a new member replaces it.`);
     case 'Restore':
-      return `This replaces all data of ${cluster}. Clients have an outage, and lose the writes after the restored state.`;
+      return discarding(
+        `This replaces all data of ${cluster}. Clients have an outage, and lose the writes after the restored state.`,
+      );
     case 'RotateCertificates':
-      return `${cluster} gets new CAs. Applications that do not reload ca.crt within ten minutes can lose access, unless you hold the rotation.`;
+      return disrupting(
+        `${cluster} gets new CAs. Applications that do not reload ca.crt within ten minutes can lose access, unless you hold the rotation.`,
+      );
     case 'Switch':
-      return `${cluster} takes over, and its source accepts no more writes.`;
+      return disrupting(`${cluster} takes over, and its source accepts no more writes.`);
     default:
       return undefined;
   }
+}
+
+/** The consequence of a restore of keys. Its number of writes is only known after the preview. */
+export const keyRestoreConsequence = (writes: number, cluster: string): Consequence =>
+  discarding(`This writes ${String(writes)} ${writes === 1 ? 'key' : 'keys'} into ${cluster}.`);
+
+/** The data stays: the CRD refuses to hibernate a cluster whose data is in memory. */
+export const hibernationConsequence = (cluster: string): Consequence =>
+  disrupting(`Clients cannot use ${cluster} until you wake it.`);
+
+export function newLoginConsequence({ metadata, status }: EtcdUser): Consequence {
+  const user = `EtcdUser ${metadata?.namespace ?? ''}/${metadata?.name ?? ''}`;
+  return disrupting(
+    status?.login === 'Password'
+      ? `${user} gets a new password. The old one works for one more hour.`
+      : `${user} gets a new certificate. The old one works until it expires.`,
+  );
 }
 
 /**

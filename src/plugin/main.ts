@@ -11,7 +11,7 @@ process.stdout.on('error', () => process.exit());
 
 /** The entry point of the kubectl plugin: runs a command or shell completion, and resolves to the exit code. */
 async function main(args: readonly string[]): Promise<number> {
-  const ask = process.stdin.isTTY && process.stderr.isTTY ? askYesOrNo : undefined;
+  const ask = process.stdin.isTTY ? askYesOrNo : undefined;
   if (args[0] !== '__complete') return runPlugin(args, writeOutput, ask);
   writeOutput(printableLines(await completions(args.slice(1))));
   return 0;

@@ -1,7 +1,8 @@
 // The only place where the plugin writes to standard output and standard error. It escapes all control characters
 // except its own.
 import { randomUUID } from 'node:crypto';
-import { createInterface } from 'node:readline/promises';
+import { writeFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
 import { styleText } from 'node:util';
 import { printable, printableText } from '../values/printable.ts';
 import type { Paint } from './paint.ts';
@@ -27,12 +28,24 @@ export const writeOutput = (text: string): void => void process.stdout.write(esc
 /** Writes to standard error, with control characters escaped. */
 export const writeError = (text: string): void => void process.stderr.write(escapeForTerminal(text));
 
-/** Asks on the terminal, and resolves to true for yes. */
+/** Asks on the terminal, and resolves to true for yes. Standard input must be that terminal. */
 export async function askYesOrNo(question: string): Promise<boolean> {
-  using terminal = createInterface({ input: process.stdin, output: process.stderr });
-  // Ctrl+C and Ctrl+D reject.
-  const answer = await terminal.question(`${printable(question)} [y/N] `).catch(() => '');
-  return /^y(es)?$/i.test(answer.trim());
+  writeToTerminal(`${printable(question)} [y/N] `);
+  using lines = createInterface({ input: process.stdin });
+  for await (const answer of lines) return /^y(es)?$/i.test(answer.trim());
+  // Ctrl+D has ended the input, but not the line.
+  writeToTerminal('\n');
+  return false;
+}
+
+/** Writes where the user sees it, also if the output goes to a file or a pipe. */
+function writeToTerminal(text: string): void {
+  try {
+    writeFileSync(process.platform === 'win32' ? String.raw`\\.\CONOUT$` : '/dev/tty', text, { flag: 'r+' });
+  } catch {
+    // The process has no controlling terminal, as under `su --command` or `setsid`.
+    writeError(text);
+  }
 }
 
 /** Colours a text. `styleText` gives no colours where the terminal has none, or where NO_COLOR is set. */

@@ -17,7 +17,7 @@ function hasAssertions(file: string): boolean {
   );
   return (
     /\btestRuleTable\(/.test(code) ||
-    (/\btest[.(]/.test(code) && /\bexpect\w*\(/.test(code)) ||
+    (/\b(test|linuxTest)[.(]/.test(code) && /\bexpect\w*\(/.test(code)) ||
     suites.some(hasAssertions)
   );
 }

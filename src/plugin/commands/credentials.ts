@@ -12,6 +12,7 @@ import {
   type ConnectionInfo,
   type LiteralOrSecret,
 } from '../connect/connection-info.ts';
+import { newLoginConsequence } from '../consequences.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
 import { updatePrivateFiles } from '../private-files.ts';
 import { pollUntilEnd, waitOption } from '../wait.ts';
@@ -92,15 +93,12 @@ export const replaceLoginCommand: Command = {
   options: { ...yesOption, ...waitOption },
   async run(call) {
     const user = await getWorkingUser(call, call.args.join());
-    const { namespace = '', name = '' } = user.metadata ?? {};
-    const consequence =
-      user.status?.login === 'Password'
-        ? `EtcdUser ${namespace}/${name} gets a new password. The old one works for one more hour.`
-        : `EtcdUser ${namespace}/${name} gets a new certificate. The old one works until it expires.`;
+    const name = user.metadata?.name ?? '';
+    const consequence = newLoginConsequence(user);
     await confirm(call, consequence);
     const request = `${annotations.replaceLogin}=${String(Date.now())}`;
     const asked = await call.kubectl.json<EtcdUser>(['annotate', '--overwrite', userResource, name, request]);
-    call.say(`${consequence}\n`);
+    call.say(`${consequence.warning}\n`);
     if (call.options['wait'] === true) await waitForNewLogin(call, asked);
   },
 };

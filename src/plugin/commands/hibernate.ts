@@ -12,6 +12,7 @@ import {
   type Invocation,
   type Command,
 } from '../command.ts';
+import { hibernationConsequence } from '../consequences.ts';
 import { CliError } from '../kubectl.ts';
 import { waitForClusterIfAsked, waitOption } from '../wait.ts';
 
@@ -27,7 +28,7 @@ export const hibernateCommand: Command = {
       throw new CliError(
         `${clusterDisplayKey(cluster)} never had a member, so \`wake\` would not know its size. To stop the creation, set spec.size to 0.`,
       );
-    await confirm(call, `Clients cannot use ${clusterDisplayKey(cluster)} until you wake it.`);
+    await confirm(call, hibernationConsequence(clusterDisplayKey(cluster)));
     await resize(call, cluster, 0);
     call.say(
       `The operator stops all members of ${clusterDisplayKey(cluster)}, and the PVCs stay. To start the members: ${pluginCommandFor(cluster, 'wake')}\n`,

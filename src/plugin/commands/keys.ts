@@ -3,7 +3,15 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { RestoreKeys } from '../../crd/schema/keys.ts';
 import { shellQuote } from '../../values/shell-word.ts';
-import { pluginCommandFor, clusterDisplayKey, namedOrOnlyCluster, printIfPaused, type Invocation } from '../command.ts';
+import {
+  confirm,
+  pluginCommandFor,
+  clusterDisplayKey,
+  namedOrOnlyCluster,
+  printIfPaused,
+  type Invocation,
+} from '../command.ts';
+import { keyRestoreConsequence } from '../consequences.ts';
 import { whyNotCovered } from '../history-coverage.ts';
 import { changesScreen, outcomeScreen, countKeyWrites } from '../keys-screens.ts';
 import { CliError } from '../kubectl.ts';
@@ -14,7 +22,6 @@ import {
   type LocalClock,
   type ParsedRecoveryTarget,
 } from '../recovery-target.ts';
-import { askYesOrNo } from '../terminal.ts';
 import { resultWithNames, runOperation } from './follow.ts';
 import { requireDecryption, restoreTargetFields } from './restore-at.ts';
 import type { OperationRequest } from './tasks.ts';
@@ -38,11 +45,8 @@ export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key
   call.say(changesScreen(changes, { key, command }, clock));
 }
 
-/**
- * Runs `restore --prefix` or `--key`: restores keys from the continuous backup into the running cluster. Resolves to
- * the exit code.
- */
-export async function runKeyRestore(call: Invocation): Promise<number> {
+/** Runs `restore --prefix` or `--key`: restores keys from the continuous backup into the running cluster. */
+export async function runKeyRestore(call: Invocation): Promise<void> {
   const clock = { now: Date.now(), zone: localZone };
   const keys = parseKeySelection(call);
   const target = requirePastTarget(call, clock);
@@ -67,15 +71,12 @@ export async function runKeyRestore(call: Invocation): Promise<number> {
   );
   call.say(outcomeScreen(preview, asked, 'preview'));
   const writes = call.options['dry-run'] === true ? 0 : countKeyWrites(preview, asked);
-  if (writes === 0 || !(await confirmWrite(call, writes, cluster))) {
-    call.say('Nothing was written.\n');
-    return writes === 0 ? 0 : 1;
-  }
+  if (writes === 0) return call.say('Nothing was written.\n');
+  await confirm(call, keyRestoreConsequence(writes, clusterDisplayKey(cluster)));
   printIfPaused(call, cluster);
   const restoreKeys = { ...asked, previewRevision: preview.comparedRevision };
   const restored = await runKeysOperation(call, cluster, { ...task, restoreKeys }, 'restored');
   call.say(outcomeScreen(restored, asked, 'result'));
-  return 0;
 }
 
 /** Reads --prefix, --key and --overwrite. Throws a CliError for conflicting options. */
@@ -106,13 +107,6 @@ function requirePastTarget(
   throw new CliError(
     "Add --at with a time before the mistake, such as '10 minutes ago'. To find it, run `kubectl etcdc history --key KEY`.",
   );
-}
-
-/** Asks the user whether to write the restored keys, unless --yes is given. Throws a CliError without a terminal. */
-async function confirmWrite({ options }: Invocation, writes: number, cluster: EtcdCluster): Promise<boolean> {
-  if (options['yes'] === true) return true;
-  if (!process.stdin.isTTY) throw new CliError('Nothing was written. Without a terminal, add --yes.');
-  return askYesOrNo(`Write ${String(writes)} ${writes === 1 ? 'key' : 'keys'} into ${clusterDisplayKey(cluster)}?`);
 }
 
 /** The EtcdOperations that only read are deleted soon. */

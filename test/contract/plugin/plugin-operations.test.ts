@@ -45,11 +45,11 @@ afterAll(() => env.stop());
 const etcdc = (line: string): Promise<string> => env.etcdc(...line.split(' '), '--namespace=prod');
 
 test.each([
-  ['defragment etcd etcd-a --compact', { type: 'Defragment', member: 'etcd-a', compact: true }],
+  ['defragment etcd etcd-a --compact --yes', { type: 'Defragment', member: 'etcd-a', compact: true }],
   ['move-leader etcd', { type: 'MoveLeader', member: 'etcd-b' }],
-  ['replace-member etcd etcd-a', { type: 'ReplaceMember', member: 'etcd-a', clusterID: 'cafe' }],
+  ['replace-member etcd etcd-a --yes', { type: 'ReplaceMember', member: 'etcd-a', clusterID: 'cafe' }],
   [
-    'recover-quorum etcd --survivor=a --give-up=b --give-up=c',
+    'recover-quorum etcd --survivor=a --give-up=b --give-up=c --yes',
     { type: 'RecoverQuorum', survivor: 'a', givenUp: ['b', 'c'] },
   ],
   ['rotate-ca etcd', { type: 'RotateCertificates' }],

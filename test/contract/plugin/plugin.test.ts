@@ -220,7 +220,7 @@ describe('restore', () => {
 
   test('replaces the data in place, of this etcd cluster only', async () => {
     await saved();
-    await said('restore', 'first', '--in-place');
+    await said('restore', 'first', '--in-place', '--yes');
     const restore = { source: 'Snapshot', snapshotName: 'first' };
     expect(await objectsAt(operationsPath)).toMatchObject([{ spec: { type: 'Restore', clusterID: 'cafe', restore } }]);
   });
@@ -230,7 +230,7 @@ describe('restore', () => {
     const backup = { from: '2026-01-01T00:00:00Z', until: '2026-01-02T00:00:00Z' };
     await running({ backup: { destination, history: {} } }, { backup });
     expect(await said('history')).toContain('2026-01-02');
-    await said('restore', '--at', '2026-01-01 10:15:00.5 +01:00', '--in-place');
+    await said('restore', '--at', '2026-01-01 10:15:00.5 +01:00', '--in-place', '--yes');
     const location = { destination, cluster: { namespace: 'default', name: 'etcd' } };
     const restore = { source: 'Location', location, target: 'Time', time: '2026-01-01T09:15:00.500Z' };
     expect(await objectsAt(operationsPath)).toMatchObject([{ spec: { type: 'Restore', clusterID: 'cafe', restore } }]);

@@ -114,7 +114,7 @@ async function actionOfHealthyCluster(run: ScenarioRun, reason: string): Promise
   return warningOf(cluster, reason)?.action ?? '';
 }
 
-/** Runs the `kubectl etcdc replace-member` command of an action as it is printed. */
+/** Runs the `kubectl etcdc replace-member` command of an action as it is printed, with --yes in place of a terminal. */
 async function runReplaceCommand(run: ScenarioRun, action: string): Promise<void> {
   const command = /kubectl (etcdc replace-member [-\w =]+)/.exec(action)?.[1];
   assertInvariant(command !== undefined, `the action has no command: ${action}`);
@@ -123,6 +123,6 @@ async function runReplaceCommand(run: ScenarioRun, action: string): Promise<void
   await fromSources(folder);
   const { kubectlPath } = localClusterOf(run);
   const env = { KUBECONFIG: run.kubeconfig, PATH: [folder, dirname(kubectlPath)].join(delimiter) };
-  const { stdout } = await promisify(execFile)(kubectlPath, command.split(' '), { cwd: folder, env });
+  const { stdout } = await promisify(execFile)(kubectlPath, [...command.split(' '), '--yes'], { cwd: folder, env });
   run.logProgress(`kubectl ${command}: ${stdout.trim()}`);
 }

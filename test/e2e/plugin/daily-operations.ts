@@ -82,10 +82,10 @@ const untilAnnounced = (run: ScenarioRun, reason: string) =>
 async function maintain(run: ScenarioRun, etcdc: Plugin): Promise<void> {
   const leader = (await waitUntilSettled(run, 'etcd')).status?.leader ?? '';
   says(await etcdc('move-leader', 'etcd', '--wait'), 'is the leader.');
-  says(await etcdc('defragment', 'etcd', '--compact', '--wait'), '3 of 3 members defragmented.');
-  says(await etcdc('replace-member', 'etcd', leader, '--wait'), `${leader} has left, and a new member votes.`);
+  says(await etcdc('defragment', 'etcd', '--compact', '--yes', '--wait'), '3 of 3 members defragmented.');
+  says(await etcdc('replace-member', 'etcd', leader, '--yes', '--wait'), `${leader} has left, and a new member votes.`);
   says(await etcdc('check-integrity', 'etcd'), 'The data is the same');
-  says(await etcdc('recover-quorum', 'etcd', '--wait').catch(String), 'quorum is not lost');
+  says(await etcdc('recover-quorum', 'etcd', '--yes', '--wait').catch(String), 'quorum is not lost');
   await etcdc('hibernate', 'etcd', '--wait');
   says(await etcdc('status', 'etcd'), 'HIBERNATED');
   await etcdc('wake', 'etcd', '--wait');

@@ -52,23 +52,35 @@ class Scripted extends Kubectl {
 const yes = () => Promise.resolve(true);
 const no = () => Promise.resolve(false);
 
-test.each([
+const discardingData = [
   'defragment shop --compact',
-  'hibernate shop',
   'recover-quorum shop',
-  'replace-login shop',
   'replace-member shop shop-a',
   'restore monday --in-place',
-  'rotate-ca shop',
-  'switch shop',
-])('%s needs a yes, --yes, or no terminal', async (line) => {
+];
+const keepingData = ['hibernate shop', 'replace-login shop', 'rotate-ca shop', 'switch shop'];
+
+test.each([...discardingData, ...keepingData])('%s needs a yes or --yes on a terminal', async (line) => {
   const kubectl = new Scripted();
   await expect(kubectl.run(line, no)).rejects.toThrow('Nothing has changed.');
   expect(kubectl.writes).toEqual([]);
   await kubectl.run(line, yes);
   await kubectl.run(`${line} --yes`, no);
+  expect(kubectl.writes).toHaveLength(2);
+});
+
+test.each(discardingData)('%s needs --yes without a terminal', async (line) => {
+  const kubectl = new Scripted();
+  await expect(kubectl.run(line)).rejects.toThrow('add --yes');
+  expect(kubectl.writes).toEqual([]);
+  await kubectl.run(`${line} --yes`);
+  expect(kubectl.writes).toEqual(['create']);
+});
+
+test.each(keepingData)('%s discards no data, so a script needs no --yes', async (line) => {
+  const kubectl = new Scripted();
   await kubectl.run(line);
-  expect(kubectl.writes).toHaveLength(3);
+  expect(kubectl.writes).toHaveLength(1);
 });
 
 test.each(['defragment shop', 'move-leader shop', 'restart shop', 'restore monday copy'])(

@@ -162,7 +162,7 @@ test('the copy of a cluster that has moved in follows no source', async () => {
 
 test('in place, the only cluster needs no name, and the moment is said first', async () => {
   const namespace = new Namespace(shopWith());
-  await namespace.run('restore', [], { at: 'newest', 'in-place': true });
+  await namespace.run('restore', [], { at: 'newest', 'in-place': true, yes: true });
   expect(namespace.said[0]).toBe('Recovery target: the newest point in time, in the history of prod/shop.\n');
   const spec = { type: 'Restore', clusterName: 'shop', clusterID: 'abc', restore: { ...own, target: 'Newest' } };
   expect(namespace.created).toMatchObject([{ spec }]);

@@ -98,7 +98,7 @@ test.each(showing)('%s shows the text, without a control character or a forged l
 });
 
 test.each(others)('%s passes on nothing of it', async (line) => {
-  const { output, args } = await run(line);
+  const { output, args } = await run(line, { yes: true });
   expect([output, ...args].filter((text) => text.includes('FORGED'))).toEqual([]);
 });
 
