@@ -1,6 +1,7 @@
 // Parses certificates and keys from user-supplied files. OpenSSL forgives more than Go, so only what was parsed here
 // goes on to members and clients, and never the bytes of the file. Pure.
 import { createPrivateKey, createPublicKey, sign, verify, X509Certificate, type KeyObject } from 'node:crypto';
+import { decodeKeyFile } from '../values/key-file.ts';
 
 /** The parsed content of a file, or why it is unusable, as a message that follows the name of the file. */
 export type ParseResult<T> = { readonly found: T } | { readonly why: string };
@@ -97,13 +98,22 @@ export function pemAsGiven(certificates: readonly X509Certificate[], file: Buffe
   return certificates.map((each) => `${textFor(each)}\n`).join('');
 }
 
-/** Decodes a PEM file leniently: Windows writes UTF-16, and JSON in a shell leaves `\n` as two characters. */
-export function decodePEMText(file: Buffer): string {
-  // Certificates are ASCII, so each other byte of UTF-16 is zero.
-  return file
-    .toString('latin1')
-    .replaceAll('\0', '')
-    .replaceAll(/\\[rn]/g, '\n');
+/** Decodes a PEM file leniently: JSON in a shell leaves `\n` as two characters. */
+export const decodePEMText = (file: Buffer): string => decodeKeyFile(file).replaceAll(/\\[rn]/g, '\n');
+
+/**
+ * The certificates of a file as PEM, for a connection of Node.js. If they cannot all be parsed, the text of the file:
+ * OpenSSL reads more, such as a block TRUSTED CERTIFICATE.
+ */
+export function certificatesForOpenSSL(file: Buffer): string {
+  const parsed = readCertificates(file);
+  return 'found' in parsed ? pemOf(parsed.found) : decodePEMText(file);
+}
+
+/** The same for a private key. */
+export function keyForOpenSSL(file: Buffer): string {
+  const parsed = readPrivateKey(file);
+  return 'found' in parsed ? parsed.found.export({ type: 'pkcs8', format: 'pem' }) : decodePEMText(file);
 }
 
 const pemBlocksOf = (text: string): readonly { readonly label: string; readonly body: string }[] =>

@@ -7,6 +7,7 @@ import { S3Client, type $Command, type S3ClientConfig, type S3ClientResolvedConf
 import type { ServiceInputTypes, ServiceOutputTypes } from '@aws-sdk/client-s3';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { StoreError } from '../errors.ts';
+import { certificatesForOpenSSL } from '../pki/files.ts';
 import { bodyWithProgress } from './parts.ts';
 import type { RetryPolicy } from './retry.ts';
 import { httpAgentFor } from './proxy.ts';
@@ -18,7 +19,7 @@ import {
   tagWithCommand,
   type S3Destination,
 } from './s3-failures.ts';
-import { readSecretKey, readOptionalSecretKey } from './secret.ts';
+import { readSecretFile, readSecretKey, readOptionalSecretKey } from './secret.ts';
 
 /** Where the Pod mounts the Secrets with the S3 access keys and the CA. */
 export interface SecretFolders {
@@ -133,9 +134,9 @@ async function readAccessKeys(folder: string, secret: string) {
   };
 }
 
-/** Reads the CA certificate of an S3 store from its mounted Secret. Throws unless it is PEM. */
+/** Reads the CA certificate of an S3 store from its mounted Secret, as PEM. Throws if there is none. */
 async function readCA(folder: string, secret: string): Promise<string> {
-  const ca = await readSecretKey(folder, secret, 'ca.crt', 'tls.crt', 'public.crt');
+  const ca = certificatesForOpenSSL(await readSecretFile(folder, secret, 'ca.crt', 'tls.crt', 'public.crt'));
   if (/-----BEGIN [A-Z\d ]*CERTIFICATE-----/.test(ca)) return ca;
   throw new StoreError('Refused', `ca.crt of the Secret ${secret} has no certificate in the form PEM`);
 }

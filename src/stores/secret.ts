@@ -2,15 +2,29 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StoreError } from '../errors.ts';
+import { decodeKeyFile } from '../values/key-file.ts';
+
+/** Reads a required value of a mounted Secret as text. Throws like `readSecretFile`. */
+export const readSecretKey = async (...where: Parameters<typeof readSecretFile>): Promise<string> =>
+  textOf(await readSecretFile(...where));
+
+/** Reads an optional value of a mounted Secret as text. */
+export async function readOptionalSecretKey(folder: string, ...names: string[]): Promise<string | undefined> {
+  const file = await findSecretFile(folder, names);
+  return file === undefined ? undefined : textOf(file);
+}
+
+/** Trims the value, because Secrets made from files end with a line break. */
+const textOf = (file: Buffer): string => decodeKeyFile(file).trim();
 
 /** Reads a required value of a mounted Secret. Throws `Refused` if the Secret has the key under none of its names. */
-export async function readSecretKey(
+export async function readSecretFile(
   folder: string,
   secret: string,
   key: string,
   ...otherNames: string[]
-): Promise<string> {
-  const value = await readOptionalSecretKey(folder, key, ...otherNames);
+): Promise<Buffer> {
+  const value = await findSecretFile(folder, [key, ...otherNames]);
   if (value !== undefined) return value;
   const keys = await listSecretKeys(folder);
   if (keys.length === 0) throw refusedError(`The Secret ${secret} does not exist, or has no value for ${key}.`);
@@ -22,18 +36,17 @@ const refusedError = (message: string): StoreError => new StoreError('Refused', 
 
 /**
  * Reads a mounted Secret's value under the first of these key names that has one, or returns undefined. Ignores case,
- * `_` and `-`, because each tool spells the names in its own way. Trims the value, because Secrets made from files end
- * with a line break.
+ * `_` and `-`, because each tool spells the names in its own way.
  */
-export async function readOptionalSecretKey(folder: string, ...names: string[]): Promise<string | undefined> {
+async function findSecretFile(folder: string, names: readonly string[]): Promise<Buffer | undefined> {
   const keys = await listSecretKeys(folder);
   const spellings = names.flatMap((name) => [
     name,
     ...keys.filter((key) => normalizeKeyName(key) === normalizeKeyName(name)),
   ]);
   for (const key of spellings.filter((key) => keys.includes(key))) {
-    const value = (await readFile(join(folder, key), 'utf8')).trim();
-    if (value !== '') return value;
+    const file = await readFile(join(folder, key));
+    if (textOf(file) !== '') return file;
   }
   return undefined;
 }

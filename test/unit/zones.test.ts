@@ -52,7 +52,7 @@ const zones: Readonly<Record<string, Zone>> = {
   'src/pki': { imports: base },
   'src/crd': { imports: [...base, 'src/kube', 'src/etcd'], pure: true },
   'src/process': { imports: [...objects, 'src/version.ts'] },
-  'src/stores': { imports: [...base, 'src/crd'] },
+  'src/stores': { imports: [...base, 'src/pki', 'src/crd'] },
   'src/agent': { imports: [...base, 'src/etcd', 'src/pki', 'src/crd', 'src/stores'] },
   [`${cluster}/desired`]: { imports: [...objects, ...agent, 'src/process'], pure: true },
   [`${cluster}/observed`]: { imports: [...objects, ...agent, 'src/process', `${cluster}/desired`], pure: true },

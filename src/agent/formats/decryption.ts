@@ -4,47 +4,51 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Decrypter } from 'age-encryption';
 import { StoreError } from '../../errors.ts';
+import { listSecretKeys } from '../../stores/secret.ts';
+import { decodeKeyFile } from '../../values/key-file.ts';
+import { formatShortList } from '../../values/sentence.ts';
 import { AgentError } from '../failure.ts';
-import { listFolder } from './restored-volume.ts';
 
-/** Decrypts a stream with the age identities in `folder`: the keys of a Secret as files, with one identity a line. */
+/** Finds identities among other text, such as comments, the public key, or the name of a variable. */
+const identityPattern = /AGE-SECRET-KEY-[0-9A-Z-]+/g;
+
+/** Decrypts a stream with the age identities in `folder`, which has the keys of a Secret as files. */
 export async function decrypt(source: AsyncIterable<Uint8Array>, folder: string): Promise<AsyncIterable<Uint8Array>> {
+  const keys = await listSecretKeys(folder);
+  const identities = (await Promise.all(keys.map((key) => readIdentities(folder, key)))).flat();
+  if (identities.length === 0) throw noIdentityError(keys);
   const decrypter = new Decrypter();
-  for (const identity of await readAgeIdentities(folder)) addAgeIdentity(decrypter, identity);
+  // A damaged identity keeps no other one from decrypting.
+  const [damaged] = identities.filter(({ identity }) => !tryAddIdentity(decrypter, identity));
   try {
     return await decrypter.decrypt(ReadableStream.from(source));
   } catch (error) {
     if (error instanceof StoreError || error instanceof AgentError) throw error;
-    throw new AgentError('DecryptionFailed', 'No identity in the Secret decrypts the snapshot.');
+    const hint = damaged === undefined ? '' : ` Its key ${damaged.key} has a damaged identity.`;
+    throw new AgentError('DecryptionFailed', `No identity in the Secret decrypts the snapshot.${hint}`);
   }
 }
 
-/**
- * Reads the age private keys (identities) from the files of a mounted Secret. Throws DecryptionFailed if there are
- * none.
- */
-async function readAgeIdentities(folder: string): Promise<readonly string[]> {
-  const names = await listFolder(folder);
-  // Kubernetes mounts a Secret with hidden entries beside its keys.
-  const keys = names.filter((name) => !name.startsWith('.'));
-  const texts = await Promise.all(keys.map((name) => readFile(join(folder, name), 'utf8')));
-  const lines = texts.flatMap((text) => text.split('\n')).map((line) => line.trim());
-  const identities = lines.filter((line) => line !== '' && !line.startsWith('#'));
-  if (identities.length > 0) return identities;
-  throw new AgentError(
-    'DecryptionFailed',
-    'The snapshot is encrypted, and the Secret with its key is not named, missing or empty. Set `decryptionSecret` to a Secret with the private key.',
-  );
+async function readIdentities(folder: string, key: string) {
+  const text = decodeKeyFile(await readFile(join(folder, key)));
+  return (text.match(identityPattern) ?? []).map((identity) => ({ key, identity }));
 }
 
-/**
- * Adds an age private key (identity) to a decrypter. Throws DecryptionFailed, without quoting the key, if it is
- * invalid.
- */
-function addAgeIdentity(decrypter: Decrypter, identity: string): void {
+const noIdentityError = (keys: readonly string[]): AgentError =>
+  new AgentError(
+    'DecryptionFailed',
+    keys.length === 0
+      ? 'The snapshot is encrypted, and the Secret with its key is not named, missing or empty. Set `decryptionSecret` to a Secret with the private key.'
+      : `The snapshot is encrypted, and the Secret has no private key, which begins with AGE-SECRET-KEY-. Its keys are ${formatShortList(keys)}.`,
+  );
+
+/** False for an identity with a missing or wrong letter. */
+function tryAddIdentity(decrypter: Decrypter, identity: string): boolean {
   try {
     decrypter.addIdentity(identity);
+    return true;
   } catch {
-    throw new AgentError('DecryptionFailed', 'The Secret has a line that is no identity of age.');
+    // The message has the identity.
+    return false;
   }
 }

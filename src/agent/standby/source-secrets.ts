@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { secureContextOf, type ClientIdentity, type EtcdCredentials } from '../../etcd/credentials.ts';
 import { identityPaths } from '../../etcd/tls-arguments.ts';
+import { certificatesForOpenSSL, keyForOpenSSL } from '../../pki/files.ts';
 import { decodePassword } from '../../values/password.ts';
 import { feederFolders, sourcePasswordFile, type FeedTask } from '../protocol/feed-task.ts';
 import { endpointsField, RetryableError } from './errors.ts';
@@ -33,11 +34,11 @@ const tlsSecretError = (why: string): RetryableError =>
  */
 export async function readSourceIdentity({ hasTLS }: FeedTask['source'], root: string): Promise<ClientIdentity> {
   const paths = identityPaths(join(root, feederFolders.sourceTLS));
-  const read = async (path: string) => String(await readFileOrEmpty(path, tlsSecretError));
+  const read = (path: string) => readFileOrEmpty(path, tlsSecretError);
   const [authorities, certificate, key] = await Promise.all([
-    read(paths.authorities),
-    read(paths.certificate),
-    read(paths.key),
+    read(paths.authorities).then(certificatesForOpenSSL),
+    read(paths.certificate).then(certificatesForOpenSSL),
+    read(paths.key).then(keyForOpenSSL),
   ]);
   if (hasTLS === true && `${authorities}${certificate}` === '')
     throw tlsSecretError('does not exist, or has neither ca.crt nor tls.crt');

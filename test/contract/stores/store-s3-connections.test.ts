@@ -4,6 +4,7 @@
  * @level extended
  * @builds versitygw
  */
+import { X509Certificate } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +17,7 @@ import type { Store } from '../../../src/stores/store.ts';
 import { FaultyProxy } from '../../support/environments/faulty-proxy.ts';
 import { startForwardProxy, type ForwardProxy } from '../../support/environments/forward-proxy.ts';
 import { s3At, startS3TestEnv, s3Keys } from '../../support/environments/s3.ts';
+import { multilineForms } from '../../support/builders/saved-forms.ts';
 import { digest, bytesPerMegabyte, bodyOfSize } from '../../support/builders/store-bodies.ts';
 import { bucket, openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from './outages.contract.ts';
@@ -59,7 +61,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-const open = (endpoint: string, more: Partial<S3Destination> = { caSecret: 'ca' }, trusted = ca) =>
+const open = (endpoint: string, more: Partial<S3Destination> = { caSecret: 'ca' }, trusted: string | Buffer = ca) =>
   openStoreWith(s3At(endpoint, more), s3Keys, { ca: trusted });
 
 const proxyURL = (secret = password) => `http://me:${encodeURIComponent(secret)}@127.0.0.1:${forward.port}`;
@@ -84,6 +86,13 @@ describe('an own CA', () => {
   test('can be the certificate of the store itself', async () => {
     await expectWorking(await open(`https://127.0.0.1:${secure.port}`, { caSecret: 'ca' }, leaf.certificate), 100);
   });
+
+  test.each([...multilineForms, ['DER', (pem: string) => new X509Certificate(pem).raw] as const])(
+    'can be saved in %s',
+    async (_, save) => {
+      await expectWorking(await open(`https://127.0.0.1:${secure.port}`, { caSecret: 'ca' }, save(ca)), 100);
+    },
+  );
 
   test('is the only one for the store', async () => {
     const store = await open(`https://127.0.0.1:${tokens.port}`);

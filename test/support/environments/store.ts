@@ -42,7 +42,7 @@ export const shortTimeouts: RetryPolicy = { outageMs: 1_000, silenceMs: 20_000, 
 /** The optional volume path, CA and retry policy with which a test opens a backup store. */
 interface OpenOptions {
   readonly volume?: string | undefined;
-  readonly ca?: string;
+  readonly ca?: string | Buffer;
   readonly patience?: RetryPolicy;
 }
 
@@ -55,7 +55,8 @@ export async function openStoreWith(
   const folder = await mkdtemp(join(tmpdir(), 'store-secrets-'));
   try {
     const keys = { ...credentials, ...(ca === undefined ? {} : { 'ca.crt': ca }) };
-    for (const [key, value] of Object.entries(keys)) await writeFile(join(folder, key), `${value}\n`);
+    for (const [key, value] of Object.entries(keys))
+      await writeFile(join(folder, key), typeof value === 'string' ? `${value}\n` : value);
     return await openStore(destination, { credentials: folder, ca: folder, volume }, patience);
   } finally {
     await rm(folder, { recursive: true });

@@ -1,6 +1,6 @@
 // Which files of other tools the agent takes for a restore, and what it says about the others.
 import { readFileSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync, zstdCompressSync } from 'node:zlib';
@@ -33,7 +33,12 @@ function fetched(content: Uint8Array, more: Partial<FetchTask> = {}) {
     ...more,
   };
   const store = new MemoryStore(new Map([['backups/db-2026', Buffer.from(content)]]));
-  const tools = { store, identities: volume, progress: () => undefined, stopping: new AbortController().signal };
+  const tools = {
+    store,
+    identities: join(volume, 'keys'),
+    progress: () => undefined,
+    stopping: new AbortController().signal,
+  };
   return fetchSnapshot(task, tools).catch(failureAnswer);
 }
 
@@ -68,7 +73,8 @@ test('a file with age needs its key', async () => {
   encrypter.addRecipient(await identityToRecipient(identity));
   const content = await encrypter.encrypt(gzipSync(snapshot));
   expect(await fetched(content)).toMatchObject({ reason: 'DecryptionFailed' });
-  await writeFile(join(volume, 'key'), identity);
+  await mkdir(join(volume, 'keys'));
+  await writeFile(join(volume, 'keys/key'), identity);
   expect(await fetched(content)).toMatchObject({ ok: true });
 });
 
