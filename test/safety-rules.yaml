@@ -1005,7 +1005,10 @@ test/unit/agent/replay/choose.test.ts:
   - the newest moment is not that of an empty cluster with the same name
   - the newest moment is not older than the newest snapshot
   - writes behind an interruption are not left out without a word
+test/unit/agent/usage/from-file.test.ts:
+  - unpacking writes no more than the database and its digest, and verifies that
 test/unit/agent/restore/plain-file.test.ts:
+  - a file with two snapshots, one after the other, restores neither
   - a plain file that is cut, or has a wrong digest, is refused
 test/contract/crd/crd-restore.test.ts:
   - a restore in place to a moment always skips revisions

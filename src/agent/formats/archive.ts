@@ -1,24 +1,25 @@
-// Takes the one database out of a tar or zip archive, as k0s, k3s and RKE2 make them. Names in an archive never become
+// Takes the one database out of a tar or zip archive, as k0s, k3s and RKE make them. Names in an archive never become
 // paths.
 // Danger avoided: an archive fills the volume, or a restore picks one of several snapshots.
-import { rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { writeFile } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { Readable } from 'node:stream';
 import { extract } from 'tar-stream';
-import { openPromise as openZip } from 'yauzl';
+import { fromFdPromise as openZip } from 'yauzl';
 import { formatBytes } from '../../values/quantity.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
 import { AgentError, DatabaseTooLargeError } from '../failure.ts';
 import { isDatabase, peek, type ByteStream } from './file-type.ts';
 import { failIfDiskFull } from './restored-volume.ts';
+import { openTemporaryFile } from './temporary-file.ts';
 
-/**
- * Where an archive with a database is unpacked, and its size limit: the restore's work folder, and the member's quota
- * in bytes.
- */
+/** Where an archive is unpacked, and its limits in bytes. */
 export interface ArchiveSpace {
+  /** Gets a temporary copy of a zip archive. */
   readonly folder: string;
+  /** The limit of that copy, without the allowance for other files. */
+  readonly maxZipBytes: number;
+  /** The limit of the database. */
   readonly quota: number;
 }
 
@@ -74,7 +75,7 @@ async function* extractOnlyDatabase(entries: AsyncIterable<ArchiveEntry>, quota:
 
 /** The SnapshotDamaged error for a tar or zip archive from which no single database can be restored. */
 const unusableArchiveError = (what: string): AgentError =>
-  new AgentError('SnapshotDamaged', `The archive has ${what}. Set \`location.file\` to one snapshot.`);
+  new AgentError('SnapshotDamaged', `The archive has ${what}. Extract one snapshot, and use that file.`);
 
 /** The error for an archive that has too many files or bytes besides the etcd database. */
 const archiveTooLargeError = (): AgentError =>
@@ -95,21 +96,26 @@ async function* tarEntries(archive: ByteStream): AsyncGenerator<ArchiveEntry> {
 }
 
 /**
- * Yields the files of a zip archive. Saves it to the volume first, because its index is at its end, and k3s writes no
+ * Yields the files of a zip archive. Saves it to a file first, because its index is at its end, and k3s writes no
  * sizes before the data.
  */
-async function* zipEntries(archive: ByteStream, { folder, quota }: ArchiveSpace): AsyncGenerator<ArchiveEntry> {
-  const path = join(folder, 'archive.zip');
-  try {
-    await failIfDiskFull(writeFile(path, upToSize(archive, quota + maxOtherBytes), { mode: 0o600 }), 'the archive');
-    const zip = await openZip(path);
-    for await (const entry of zip.eachEntry()) {
-      if (entry.isEncrypted()) throw unusableArchiveError('a password');
-      const content = withCRCCheck(await zip.openReadStreamPromise(entry), entry.crc32);
-      yield { name: entry.fileName, size: entry.uncompressedSize, content };
+async function* zipEntries(archive: ByteStream, { folder, maxZipBytes }: ArchiveSpace): AsyncGenerator<ArchiveEntry> {
+  await using file = await openTemporaryFile(folder);
+  await failIfDiskFull(writeFile(file, upToSize(archive, maxZipBytes + maxOtherBytes)), 'the archive');
+  // With decoded names, the library refuses absolute ones, as RKE 1 writes them.
+  const zip = await openZip(file.fd, { decodeStrings: false });
+  for await (const entry of zip.eachEntry()) {
+    if (entry.isEncrypted()) throw unusableArchiveError('a password');
+    const stream = await zip.openReadStreamPromise(entry);
+    try {
+      yield {
+        name: String(entry.fileNameRaw),
+        size: entry.uncompressedSize,
+        content: withCRCCheck(stream, entry.crc32),
+      };
+    } finally {
+      stream.destroy();
     }
-  } finally {
-    await rm(path, { force: true });
   }
 }
 

@@ -9,7 +9,7 @@ import { failIfDiskFull } from './restored-volume.ts';
 export const digestSize = 32;
 
 /** The SHA-256 of the first `size` bytes of a file. */
-export async function sha256OfFile(path: string, size: number): Promise<Buffer> {
+async function sha256OfFile(path: string, size: number): Promise<Buffer> {
   const hash = createHash('sha256');
   for await (const piece of createReadStream(path, { end: size - 1, highWaterMark: 1 << 20 })) hash.update(piece);
   return hash.digest();

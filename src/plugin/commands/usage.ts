@@ -19,7 +19,7 @@ export const usageCommand: Command = {
   does: 'Shows what fills the database, and what is written most',
   argCount: [0, 1],
   options: {
-    file: { type: 'string', does: 'instead of a cluster: a snapshot or db file, plain, gzip or zstd' },
+    file: { type: 'string', does: 'instead of a cluster: a snapshot or db file, also compressed or archived' },
     prefix: { type: 'string', does: 'list only the keys that begin with this text' },
     depth: { type: 'string', does: `levels of prefixes, from 1 to ${maxUsageDepth}. Default: more where the data is` },
     output: { type: 'string', short: 'o', does: 'json: print the whole report' },

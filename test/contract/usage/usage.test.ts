@@ -11,6 +11,7 @@ import { promisify } from 'node:util';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { runPlugin } from '../../../src/plugin/run.ts';
+import { k0sTar } from '../../support/builders/saved-forms.ts';
 import { forEachConcurrently } from '../../support/environments/bulk-client.ts';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { gateway } from '../../support/environments/gateway.ts';
@@ -76,7 +77,7 @@ describe('usage --file', () => {
     ['damaged', () => Buffer.from(snapshot).fill(0xab, 8_192)],
     ['another program', () => Buffer.from(snapshot.toString('latin1').replaceAll('meta', 'mesh'), 'latin1')],
     ['encrypted', () => 'age-encryption.org/v1\n'],
-    ['archive', () => gzipSync(`${'\0'.repeat(257)}ustar`)],
+    ['no uncompressed database', () => gzipSync(k0sTar.subarray(0, 1024))],
     ['SQLite', () => 'SQLite format 3\0'],
     ['empty', () => ''],
     ['no database', () => 'hello'],

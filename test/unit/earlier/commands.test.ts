@@ -10,7 +10,7 @@ import { releasedText } from '../../support/released.ts';
 
 type Fields = Record<string, unknown>;
 type Start = { title: string; args: string[]; environment: Record<string, string>; config: Fields };
-type PluginCommand = { name: string; words: [number, number]; options: Fields };
+type PluginCommand = { name: string; words: [number, number]; options: Record<string, Fields> };
 
 const starts: Start[] = parse(releasedText('flags.yaml'));
 const plugin: PluginCommand[] = parse(releasedText('plugin.yaml'));
@@ -26,7 +26,11 @@ test.each(plugin)(
     const today = commands[name];
     expect(today?.argCount[0]).toBeLessThanOrEqual(least);
     expect(today?.argCount[1]).toBeGreaterThanOrEqual(most);
-    expect(today?.options ?? {}).toMatchObject(options);
+    const withAnyHelp = Object.entries(options).map(([option, form]) => [
+      option,
+      { ...form, does: expect.any(String) },
+    ]);
+    expect(today?.options ?? {}).toMatchObject(Object.fromEntries(withAnyHelp));
     const ofAll = ['-n', 'a', '--namespace=a', '--context=b', '--kubeconfig=c', '-h', '--help'];
     expect(await runPlugin([name, ...ofAll], () => undefined)).toBe(0);
   },

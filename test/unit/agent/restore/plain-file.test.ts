@@ -1,17 +1,22 @@
 // Which files of other tools the agent takes for a restore, and what it says about the others.
-import { readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gunzipSync, gzipSync, zstdCompressSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { armor, Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { fetchSnapshot } from '../../../../src/agent/fetch-snapshot.ts';
 import type { FetchTask } from '../../../../src/agent/protocol/task.ts';
 import { databaseFile, databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
-import { inTwoFrames, skippableFrame } from '../../../support/builders/zstd.ts';
+import {
+  k0sTar as tar,
+  k3sZip as zip,
+  snapshotForms,
+  textForms,
+  zipIndex,
+} from '../../../support/builders/saved-forms.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 
 let volume: string;
@@ -45,37 +50,29 @@ function fetched(content: Uint8Array, more: Partial<FetchTask> = {}) {
 const download = () => readFile(join(volume, '.restore/snapshot.db'));
 const snapshot = databaseFile('3.6');
 const changed = (at: number): Buffer => Buffer.from(snapshot).fill(~(snapshot[at] ?? 0) & 255, at, at + 1);
-const archive = (name: string): Buffer => readFileSync(`test/fixtures/archives/${name}`);
-const tar = gunzipSync(archive('k0s.tar.gz'));
-const zip = archive('k3s.zip');
-const zipIndex = zip.lastIndexOf('PK\u0001\u0002');
 
-test.each<[string, Buffer]>([
-  ['a snapshot', snapshot],
-  ['with gzip', gzipSync(snapshot)],
-  ['with zstd', zstdCompressSync(snapshot)],
-  ['with several frames of zstd', inTwoFrames(snapshot)],
-  ['with the skippable frames of pzstd', inTwoFrames(snapshot, skippableFrame(4))],
-  ['a tar archive', tar],
-  ['an archive as k0s makes it', gzipSync(tar)],
-  ['an archive as k3s makes it', zip],
-  ['a database without a digest', databaseOf('3.6')],
-  ['a database with room for more pages', Buffer.concat([databaseOf('3.6'), Buffer.alloc(8192)])],
-])('%s becomes a snapshot with a digest', async (_, content) => {
+test.each(snapshotForms)('%s becomes a snapshot with a digest', async (_, content) => {
   expect(await fetched(content)).toMatchObject({ manifestName: 'backups/db-2026', reached: { revision: '243' } });
   expect((await download()).equals(snapshot)).toBe(true);
   expect(await readdir(join(volume, '.restore'))).toEqual(['manifest.json', 'snapshot.db']);
 });
 
-test('a file with age needs its key', async () => {
+test.each<[string, (file: Uint8Array) => Uint8Array]>([
+  ['binary', (file) => file],
+  ...textForms.map(([name, save]): [string, (file: Uint8Array) => Buffer] => [
+    `armored in ${name}`,
+    (file) => save(armor.encode(file)),
+  ]),
+])('a file with age needs its key: %s', async (_, save) => {
   const identity = await generateX25519Identity();
   const encrypter = new Encrypter();
   encrypter.addRecipient(await identityToRecipient(identity));
-  const content = await encrypter.encrypt(gzipSync(snapshot));
+  const content = save(await encrypter.encrypt(tar));
   expect(await fetched(content)).toMatchObject({ reason: 'DecryptionFailed' });
   await mkdir(join(volume, 'keys'));
   await writeFile(join(volume, 'keys/key'), identity);
   expect(await fetched(content)).toMatchObject({ ok: true });
+  expect(await fetched(content.subarray(0, -200))).toMatchObject({ reason: 'SnapshotDamaged' });
 });
 
 test('the answer warns of a missing digest, and of the alarm CORRUPT', async () => {
@@ -103,6 +100,8 @@ test.each<[string, Buffer, string]>([
   ['gzip that is cut', gzipSync(snapshot).subarray(0, 4000), 'damaged'],
   ['zstd that is cut', zstdCompressSync(snapshot).subarray(0, 100), 'unexpected end'],
   ['a zeroed first page', Buffer.from(snapshot).fill(0, 0, 4096), 'first page'],
+  ['two snapshots in one file', Buffer.concat([snapshot, snapshot]), 'several databases'],
+  ['a changed byte before padding', Buffer.concat([changed(snapshot.length - 100), Buffer.alloc(4096)]), 'digest'],
   ['a changed byte', changed(snapshot.length - 100), 'digest'],
   [
     'the database of another program',

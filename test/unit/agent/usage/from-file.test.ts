@@ -1,15 +1,18 @@
 // Files that are packed in unusual ways, or damaged.
+import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { zstdCompressSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { elementOffset, keyOffsetOf, readMeta, readPageHeader } from '../../../../src/agent/formats/bbolt.ts';
 import { usageOfFile } from '../../../../src/agent/usage/from-file.ts';
 import { errorMessage } from '../../../../src/errors.ts';
 import { databaseFile, databaseWithAuth } from '../../../support/builders/databases.ts';
-import { inTwoFrames, skippableFrame } from '../../../support/builders/zstd.ts';
+import { snapshotForms } from '../../../support/builders/saved-forms.ts';
+import { linuxTest } from '../../../support/skips.ts';
 
 let folder: string;
 beforeAll(async () => {
@@ -24,12 +27,22 @@ async function usageOf(content: Buffer) {
 
 const snapshot = databaseFile('3.6');
 
-test.each([
-  ['several frames of zstd', inTwoFrames(snapshot)],
-  ['the skippable frames of pzstd', inTwoFrames(snapshot, skippableFrame(4))],
-])('a file with %s has the same report', async (_, content) => {
+test.each(snapshotForms)('%s has the report of its database', async (_, content) => {
   const expected = await usageOf(snapshot);
   await expect(usageOf(content)).resolves.toEqual(expected);
+});
+
+linuxTest('unpacking writes no more than the database and its digest', async () => {
+  const path = join(folder, 'padded.zst');
+  await writeFile(path, zstdCompressSync(Buffer.concat([snapshot, Buffer.alloc(2 ** 26)])));
+  const plugin = [process.execPath, 'src/plugin/main.ts', 'usage', `--file=${path}`];
+  const { status, stderr } = spawnSync('prlimit', [`--fsize=${snapshot.length}`, ...plugin], { encoding: 'utf8' });
+  expect({ status, stderr }).toMatchObject({ status: 0 });
+});
+
+test('unpacking verifies the digest', async () => {
+  const file = Buffer.from(snapshot).fill(0, snapshot.length - 32);
+  await expect(usageOf(zstdCompressSync(file))).rejects.toThrow('digest');
 });
 
 test('a file of zstd --long=31 does not count as damaged', async () => {
