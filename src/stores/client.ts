@@ -14,7 +14,7 @@ export interface StoreClient {
   put?(name: string, bytes: Uint8Array, ask: RetryRequest): Promise<void>;
   /** Requests the content from this byte offset on. The signal also aborts the body. */
   read(name: string, from: number, signal: AbortSignal): Promise<Download>;
-  /** Lists the objects under a prefix, in any order. */
+  /** Lists the objects under a prefix, in any order, and possibly others. */
   list(prefix: string, ask: RetryRequest): Promise<readonly StoredObject[]>;
   delete(name: string, signal: AbortSignal): Promise<void>;
   clean(prefix: string, ask: RetryRequest): Promise<void>;

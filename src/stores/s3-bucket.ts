@@ -107,6 +107,13 @@ export async function connectToBucket(
 }
 
 /**
+ * The prefix that a list of objects or uploads must name to find those with this one. The caller filters the answer. A
+ * directory bucket (S3 Express) lists only whole folders. Its name, or that of its access point, has a reserved suffix.
+ */
+export const listablePrefix = ({ details }: S3Bucket, prefix: string): string =>
+  /--xa?-s3$/.test(details.bucket) ? prefix.slice(0, prefix.lastIndexOf('/') + 1) : prefix;
+
+/**
  * The AWS SDK client settings for an S3 destination: its endpoint and path style, no retries, and only required
  * checksums.
  */

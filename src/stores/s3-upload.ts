@@ -16,7 +16,7 @@ import type { StoreWriteOptions } from './client.ts';
 import { storeCodeOf } from './failures.ts';
 import { maxParts, partSizeFor, partTimeoutFactor, splitIntoParts, sendParts } from './parts.ts';
 import type { RetryRequest } from './retry.ts';
-import type { S3Bucket } from './s3-bucket.ts';
+import { listablePrefix, type S3Bucket } from './s3-bucket.ts';
 import {
   parseS3Error,
   ConnectionError,
@@ -169,7 +169,7 @@ class S3Upload {
    */
   async #throwIfExists(): Promise<unknown> {
     const { Bucket, Key } = this.#object;
-    const list = new ListObjectsV2Command({ Bucket, Prefix: Key, MaxKeys: 1 });
+    const list = new ListObjectsV2Command({ Bucket, Prefix: listablePrefix(this.#bucket, Key), MaxKeys: 1 });
     const [found] = await Promise.allSettled([this.#bucket.send(list)]);
     if (found.status === 'rejected') return found.reason;
     if (found.value.Contents?.[0]?.Key === Key) throw new StoreError('Exists', 'An object with this name exists');

@@ -13,7 +13,7 @@ import {
 import { StoreError } from '../errors.ts';
 import { parseContentRange, type StoreClient } from './client.ts';
 import type { RetryRequest, RetryPolicy } from './retry.ts';
-import { connectToBucket, type S3Bucket, type SecretFolders } from './s3-bucket.ts';
+import { connectToBucket, listablePrefix, type S3Bucket, type SecretFolders } from './s3-bucket.ts';
 import { parseS3Error, classifyS3Error, isNotImplemented, type S3Destination } from './s3-failures.ts';
 import { putToS3, uploadToS3 } from './s3-upload.ts';
 
@@ -35,7 +35,8 @@ export async function createS3Client(
       return { ...parseContentRange(answer.ContentRange, answer.ContentLength), version: answer.ETag, body };
     },
     async list(prefix, ask) {
-      const objects = (await listObjectsV2(bucket, prefix, ask)) ?? (await listObjectsV1(bucket, prefix, ask));
+      const Prefix = listablePrefix(bucket, prefix);
+      const objects = (await listObjectsV2(bucket, Prefix, ask)) ?? (await listObjectsV1(bucket, Prefix, ask));
       return objects.map(({ Key = '', Size = 0 }) => ({ name: Key, size: Size }));
     },
     // Not several at once: that request has a checksum which some stores refuse.
@@ -94,18 +95,21 @@ async function listObjectsV1(bucket: S3Bucket, Prefix: string, ask: RetryRequest
  * Aborts the unfinished multipart uploads under a prefix. Finds none on MinIO, which lists them only by whole name, and
  * removes them itself after a day.
  */
-async function abortUploads(bucket: S3Bucket, Prefix: string, ask: RetryRequest): Promise<void> {
+async function abortUploads(bucket: S3Bucket, prefix: string, ask: RetryRequest): Promise<void> {
+  const Prefix = listablePrefix(bucket, prefix);
   const Bucket = bucket.details.bucket;
   for (let last: ListMultipartUploadsCommandOutput | undefined; ;) {
     const input = { Bucket, Prefix, KeyMarker: last?.NextKeyMarker, UploadIdMarker: last?.NextUploadIdMarker };
     const page = await ask((signal) => bucket.send(new ListMultipartUploadsCommand(input), signal));
     // Other uploads are those of other agents.
-    for (const { Key, UploadId } of (page.Uploads ?? []).filter(({ Key }) => Key?.startsWith(Prefix))) {
+    for (const { Key, UploadId } of (page.Uploads ?? []).filter(({ Key }) => Key?.startsWith(prefix))) {
       const abort = (signal: AbortSignal) =>
         bucket.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId }), signal);
       await ask(abort).catch(ignoreErrorNamed('NoSuchUpload'));
     }
-    if (page.IsTruncated !== true || page.NextUploadIdMarker === input.UploadIdMarker) return;
+    // A directory bucket has only the marker of the key.
+    const isRepeated = page.NextKeyMarker === input.KeyMarker && page.NextUploadIdMarker === input.UploadIdMarker;
+    if (page.IsTruncated !== true || isRepeated) return;
     last = page;
   }
 }
