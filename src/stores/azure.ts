@@ -10,6 +10,7 @@ import {
   type ContainerClient,
   type HttpOperationResponse,
   type RequestPolicy,
+  type RequestPolicyFactory,
   type WebResource,
 } from '@azure/storage-blob';
 import type { Destination } from '../crd/schema/destination.ts';
@@ -97,6 +98,19 @@ type ContainerClientFactory = (send: SendRequest) => ContainerClient;
  */
 const proxyOptions = { host: 'http://unused.invalid', port: 80 };
 
+/**
+ * Sets the version of Azure's API. The library sends the newest one, which a region refuses until it is deployed there.
+ * This one has all that the agent needs, such as large blocks and the tier Cold.
+ */
+export const fixedAPIVersion: RequestPolicyFactory = {
+  create: (next) => ({
+    sendRequest(request) {
+      request.headers.set('x-ms-version', '2023-11-03');
+      return next.sendRequest(request);
+    },
+  }),
+};
+
 /** Returns a function that creates Azure container clients, with our HTTP agent and without the SDK's retries. */
 function containerClientFactory(
   { serviceURL, container }: AzureDestination,
@@ -105,7 +119,7 @@ function containerClientFactory(
   const agent = httpAgentFor(new URL(serviceURL));
   return (send) => {
     const pipeline = newPipeline(credential, { retryOptions: { maxTries: 1 }, proxyOptions });
-    pipeline.factories.push({
+    pipeline.factories.push(fixedAPIVersion, {
       create: (next) => ({ sendRequest: (request) => send(Object.assign(request, { agent }), throwingOnStatus(next)) }),
     });
     return new BlobServiceClient(`${serviceURL}${query}`, pipeline).getContainerClient(container);

@@ -52,6 +52,16 @@ describe('Azure Blob Storage', () => {
     expect(env.proxy.seen.map(({ headers }) => headers['x-ms-access-tier'])).toEqual(['Hot', undefined, undefined]);
   });
 
+  test('each request names the same version of the API, whatever the library has', async () => {
+    const store = await open();
+    await store.write('version/parts', bodyOfSize(9 * bytesPerMegabyte));
+    await store.write('version/put', Buffer.from('text'));
+    await textOf(store.read('version/put'));
+    await store.list('version/');
+    await store.delete('version/put');
+    expect(new Set(env.proxy.seen.map(({ headers }) => headers['x-ms-version']))).toEqual(new Set(['2023-11-03']));
+  });
+
   test('a blob with snapshots is deleted', async () => {
     const store = await open();
     await store.write('with-snapshots', bytesOf('text'));

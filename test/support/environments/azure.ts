@@ -1,6 +1,7 @@
 // Azurite behind a faulty proxy.
-import { BlobServiceClient, StorageSharedKeyCredential, type ContainerClient } from '@azure/storage-blob';
+import { BlobServiceClient, newPipeline, StorageSharedKeyCredential, type ContainerClient } from '@azure/storage-blob';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
+import { fixedAPIVersion } from '../../../src/stores/azure.ts';
 import type { FaultyTestEnv } from '../../contract/stores/outages.contract.ts';
 import { azuriteProgram } from './azurite.ts';
 import { FaultyProxy } from './faulty-proxy.ts';
@@ -24,7 +25,6 @@ export async function startAzureTestEnv(): Promise<AzureTestEnv> {
     process.execPath,
     azuriteProgram,
     '--silent',
-    '--skipApiVersionCheck',
     '--disableTelemetry',
     '--blobHost=127.0.0.1',
     `--blobPort=${port}`,
@@ -33,7 +33,9 @@ export async function startAzureTestEnv(): Promise<AzureTestEnv> {
   const proxy = await FaultyProxy.start();
   proxy.target = server.port;
   const urlOf = ({ port }: { readonly port: number }): string => `http://127.0.0.1:${port}/${account.accountName}`;
-  const { containerClient } = await new BlobServiceClient(urlOf(server), sharedKey).createContainer(bucket);
+  const pipeline = newPipeline(sharedKey);
+  pipeline.factories.push(fixedAPIVersion);
+  const { containerClient } = await new BlobServiceClient(urlOf(server), pipeline).createContainer(bucket);
   const at = (container: string): Destination => ({
     type: 'Azure',
     azure: { serviceURL: urlOf(proxy), container, credentialsSecret: 'credentials' },
