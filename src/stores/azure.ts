@@ -65,14 +65,15 @@ export async function createAzureClient(
     async list(prefix, ask) {
       const objects: StoredObject[] = [];
       // The default page of 5000 takes much memory as XML.
-      const pages = containerWith(sendWithRetry(ask)).listBlobsFlat({ prefix }).byPage({ maxPageSize: 1000 });
+      const pages = containerWith(sendWithRetry(ask))
+        .listBlobsFlat({ prefix, includeMetadata: true })
+        .byPage({ maxPageSize: 1000 });
       for await (const { segment, containerName } of pages) {
         // The SDK reads any other document as an empty list.
         if (!containerName)
           throw new StoreError('Refused', 'The answer is no list of blobs, possibly the page of a proxy');
-        objects.push(
-          ...segment.blobItems.map(({ name, properties }) => ({ name, size: properties.contentLength ?? 0 })),
-        );
+        const files = segment.blobItems.filter((blob) => !isDirectory(blob));
+        objects.push(...files.map(({ name, properties }) => ({ name, size: properties.contentLength ?? 0 })));
       }
       return objects;
     },
@@ -80,10 +81,30 @@ export async function createAzureClient(
       await container.getBlobClient(name).deleteIfExists({ deleteSnapshots: 'include', abortSignal });
     },
     // The store drops the parts of an unfinished upload after a week.
-    clean: async () => undefined,
+    async clean(prefix, ask) {
+      if (prefix.endsWith('/')) await ask((signal) => deleteEmptyDirectory(container, prefix.slice(0, -1), signal));
+    },
     failureOf: (error) => login.refineFailure(classifyAzureError(error), error),
     secrets: login.secrets,
   };
+}
+
+/**
+ * An account with a hierarchical namespace shows each directory as an empty blob with this metadata, whose case varies.
+ * The library drops the property ResourceType, which says the same.
+ */
+const isDirectory = ({ metadata = {} }: { readonly metadata?: Readonly<Record<string, string>> }): boolean =>
+  Object.entries(metadata).some(([key, value]) => `${key}=${value}`.toLowerCase() === 'hdi_isfolder=true');
+
+/** A hierarchical namespace keeps a directory after its last file is deleted. */
+async function deleteEmptyDirectory(container: ContainerClient, name: string, abortSignal: AbortSignal): Promise<void> {
+  const blob = container.getBlobClient(name);
+  try {
+    if (isDirectory(await blob.getProperties({ abortSignal }))) await blob.delete({ abortSignal });
+  } catch (error) {
+    // There is no such directory, or it is not empty.
+    if (![404, 409].includes(classifyAzureError(error).status ?? 0)) throw error;
+  }
 }
 
 /** A hook in the Azure SDK's pipeline that sends one HTTP request. */

@@ -62,6 +62,36 @@ describe('Azure Blob Storage', () => {
     expect(new Set(env.proxy.seen.map(({ headers }) => headers['x-ms-version']))).toEqual(new Set(['2023-11-03']));
   });
 
+  // Azurite has no such namespace. Azure shows a directory as an empty blob with this metadata.
+  describe('with a hierarchical namespace', () => {
+    const createDirectory = (name: string) =>
+      env.container.getBlockBlobClient(name).upload('', 0, { metadata: { hdi_isfolder: 'true' } });
+    const exists = (name: string) => env.container.getBlobClient(name).exists();
+
+    test('a directory is no object, but an empty file is one', async () => {
+      const store = await open();
+      await createDirectory('lake/emptied');
+      await store.write('lake/file', Buffer.alloc(0));
+      expect(await store.list('lake/')).toEqual([{ name: 'lake/file', size: 0 }]);
+    });
+
+    test('an empty directory is cleaned, and a file of such a name is not', async () => {
+      const store = await open();
+      await createDirectory('hours/1');
+      await store.write('hours/2', bytesOf('text'));
+      for (const prefix of ['hours/1/', 'hours/2/', 'hours/3/']) await store.clean(prefix);
+      expect([await exists('hours/1'), await exists('hours/2')]).toEqual([false, true]);
+      // Azure refuses this header for a directory.
+      expect(env.proxy.seen.filter(({ headers }) => 'x-ms-delete-snapshots' in headers)).toEqual([]);
+    });
+
+    test('a directory that still has files is no error', async () => {
+      await createDirectory('hours/4');
+      env.proxy.fault = ({ method }) => (method === 'DELETE' ? { status: 409 } : undefined);
+      await expect((await open()).clean('hours/4/')).resolves.toBeUndefined();
+    });
+  });
+
   test('a blob with snapshots is deleted', async () => {
     const store = await open();
     await store.write('with-snapshots', bytesOf('text'));
