@@ -113,6 +113,8 @@ async function* verifyDigest(
       hash?.update(piece.subarray(0, Math.max(size - passed, 0)));
       tail = Buffer.concat([tail, piece.subarray(-digestSize)]).subarray(-digestSize);
       passed += piece.length;
+      // A small object can unpack to more than the volume holds.
+      if (passed > size + digestSize) break;
       yield piece;
     }
   } catch (error) {

@@ -275,6 +275,12 @@ describe('the member gets no data', () => {
     },
   );
 
+  test('and the volume no more than the manifest says, if the object has more', async () => {
+    await add(newestName, { database: { size: 4096, sha256: 'ff' } });
+    expect(await download()).toMatchObject({ ok: false, reason: 'SnapshotDamaged' });
+    expect((await readFile(join(task.folder, 'snapshot.db'))).length).toBeLessThanOrEqual(4096 + 32);
+  });
+
   test('if the digest in the manifest is another one', async () => {
     await add(newestName, { database: { size: database.length - 32, sha256: 'ff' } });
     expect(await download()).toMatchObject({ ok: false, reason: 'SnapshotDamaged' });
