@@ -66,7 +66,7 @@ async function download(
       yield chunk;
     }
   }
-  const content = decryptAndDecompress(counted(), object, tools.identities);
+  const content = upToSize(decryptAndDecompress(counted(), object, tools.identities), database.size + digestSize);
   const written = writeFile(path, verifyDigest(content, database, source, tools.stopping), { flag: 'wx', mode: 0o600 });
   const failed = await failIfDiskFull(written, 'the snapshot').catch(catchStoreError);
   if (failed === undefined) return;
@@ -95,6 +95,16 @@ function decompress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array
 /** The bytes of the SHA-256 at the end of an etcd snapshot. */
 const digestSize = 32;
 
+/** Throws before more than `size` bytes have passed: a small object can unpack to more than the volume holds. */
+async function* upToSize(content: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
+  let passed = 0;
+  for await (const piece of content) {
+    passed += piece.length;
+    if (passed > size) throw damagedSnapshotError('the database is larger than the manifest says');
+    yield piece;
+  }
+}
+
 /**
  * Passes the database and etcd's trailing digest through, and throws if they differ from the manifest. The object needs
  * no check: the database counts.
@@ -113,8 +123,6 @@ async function* verifyDigest(
       hash?.update(piece.subarray(0, Math.max(size - passed, 0)));
       tail = Buffer.concat([tail, piece.subarray(-digestSize)]).subarray(-digestSize);
       passed += piece.length;
-      // A small object can unpack to more than the volume holds.
-      if (passed > size + digestSize) break;
       yield piece;
     }
   } catch (error) {
