@@ -106,6 +106,12 @@ describe('after fromBackup', () => {
     await expectEntries(env, ofApp);
   });
 
+  test('authentication stays on if spec.auth does not say enabled', async () => {
+    const env = await clusterWith({ ...fromBackup, auth: authSpec() }, backup);
+    await edit(env, { auth: { enabled: null, users: null, roles: null } });
+    await expectEntries(env, []);
+  });
+
   test('authentication and root stay when spec.auth is removed', async () => {
     const env = await clusterWith({ ...fromBackup, auth: authSpec() }, backup);
     await edit(env, { auth: null });
