@@ -19,13 +19,18 @@ export function tlsStatus(
   EtcdClusterStatus,
   'endpoint' | 'externalEndpoints' | 'nodePort' | 'tls' | 'certificateExpiryTime' | 'certificateRenewalDeadline'
 > {
-  const members = tlsInEffect(o);
-  const wanted = targetTLS(o);
-  const scheme = clientSchemeOf(members, wanted.client);
+  const scheme = clientSchemeOf(tlsInEffect(o), targetTLS(o).client);
   const addresses = { endpoint: clientURLOfService(clusterName(o), scheme), ...externalAddressStatus(o, scheme) };
   if (!needsCertificates(o)) return addresses;
-  const { peer: peerMode = 'Changing', client: clientMode = 'Changing' } = commonTLSModes(members);
-  const tls = withoutUndefined<TLSStatus>({
+  const tls = modesStatus(o);
+  const { endsAt, overdueAt } = o.certificates ?? {};
+  if (endsAt === undefined || overdueAt === undefined) return { ...addresses, tls };
+  return { ...addresses, tls, certificateExpiryTime: rfc3339(endsAt), certificateRenewalDeadline: rfc3339(overdueAt) };
+}
+
+function modesStatus(o: Observed): TLSStatus {
+  const { peer: peerMode = 'Changing', client: clientMode = 'Changing' } = commonTLSModes(tlsInEffect(o));
+  return withoutUndefined<TLSStatus>({
     peerMode,
     clientMode,
     previousPeerMode: peerMode === 'Changing' ? keptModes(o).peer : undefined,
@@ -34,9 +39,6 @@ export function tlsStatus(
       o.certificates === undefined || clientMode === 'Disabled' ? undefined : tlsNames(clusterName(o).name).client,
     message: tlsStatusMessage(o, clientMode),
   });
-  const { endsAt, overdueAt } = o.certificates ?? {};
-  if (endsAt === undefined || overdueAt === undefined) return { ...addresses, tls };
-  return { ...addresses, tls, certificateExpiryTime: rfc3339(endsAt), certificateRenewalDeadline: rfc3339(overdueAt) };
 }
 
 /** `status.tls.message`: why clients keep https against the spec, or that both http and https work. */
