@@ -13,7 +13,7 @@ export function openClientPortWarning(o: Observed): Warning | undefined {
   const exposure = isAuthOn(o) ? 'can guess passwords, and read those of others' : 'can read and write all keys';
   return {
     reason: 'ClientPortOpen',
-    message: `Everybody who can reach port ${String(clientPort)} of a member ${exposure}: the cluster keeps http, because spec.tls.client.mode is omitted.`,
+    message: `Everybody who can reach port ${String(clientPort)} of a member ${exposure}: the cluster keeps http, because spec.tls.client.mode is omitted. A new one would refuse http.`,
     action:
       client === 'Off'
         ? 'Add to the spec in Git `tls: {client: {mode: Allow}}`, and change it to Require when all clients use https. To keep http, add `tls: {client: {mode: Disabled}}`.'
