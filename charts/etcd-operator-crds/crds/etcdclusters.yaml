@@ -3924,7 +3924,7 @@ spec:
                     waitingPods:
                       type: array
                       maxItems: 32
-                      description: The Pods that can have a watch of a revoked user, and wait for the next rollout.
+                      description: The UIDs of the Pods that can have a watch of a revoked user, and wait for the next rollout.
                       x-kubernetes-list-type: atomic
                       items:
                         type: string
@@ -3937,7 +3937,7 @@ spec:
                     restartingPods:
                       type: array
                       maxItems: 32
-                      description: The Pods that the current rollout has still to restart.
+                      description: The UIDs of the Pods that the current rollout has still to restart.
                       x-kubernetes-list-type: atomic
                       items:
                         type: string

@@ -16,8 +16,8 @@ export function openClientPortWarning(o: Observed): Warning | undefined {
     message: `Everybody who can reach port ${String(clientPort)} of a member ${exposure}: the cluster keeps http, because spec.tls.client.mode is omitted. A new one would refuse http.`,
     action:
       client === 'Off'
-        ? 'Add to the spec in Git `tls: {client: {mode: Allow}}`, and change it to Require when all clients use https. To keep http, add `tls: {client: {mode: Disabled}}`.'
-        : 'When all clients use https, add to the spec in Git `tls: {client: {mode: Require}}`. To keep http too, add `tls: {client: {mode: Allow}}`.',
+        ? 'In Git, set `spec.tls.client.mode: Allow`, and move the clients to https. Then set it to Require: only that closes the port. To keep http, set it to Disabled.'
+        : 'When all clients use https, set `spec.tls.client.mode: Require` in Git. To keep http too, set it to Allow.',
   };
 }
 
@@ -31,13 +31,13 @@ export function openPeerPortWarning(o: Observed): Warning | undefined {
   const protectsClients = client !== 'Off' || wantsAuth(o) || isAuthOn(o);
   const isOmitted = o.cluster.spec.tls?.peer.mode === undefined;
   if (!isOpen || !(protectsClients || isOmitted)) return undefined;
-  const keepHTTP = protectsClients ? '' : ' To keep http, add `tls: {peer: {mode: Disabled}}`.';
+  const keepHTTP = protectsClients ? '' : ' To keep http, set it to Disabled.';
   return {
     reason: 'PeerPortOpen',
     message: `Everybody who can reach port ${String(peerPort)} of a member can read and write all keys without credentials: members accept peers without TLS.`,
     action:
       peer === 'On'
         ? 'Wait until all members have restarted for spec.tls.peer.mode. If they do not, status.plan says why.'
-        : `Add to the spec in Git \`tls: {peer: {mode: Require}}\`. Clients need no change.${keepHTTP}`,
+        : `In Git, set \`spec.tls.peer.mode: Require\`. Clients need no change.${keepHTTP}`,
   };
 }

@@ -131,7 +131,7 @@ describe('authentication without TLS between members', () => {
   test('has a warning that leads to the field, also before the members have followed the spec', () => {
     const o = observed(all('3.6.18'), withUsers, withSpec({ tls: tlsSpec('Require', 'Disabled') }));
     expect(warningsIn(o)).toMatchObject([
-      { reason: 'PeerPortOpen', action: expect.stringContaining('peer: {mode: Require}') },
+      { reason: 'PeerPortOpen', action: expect.stringContaining('peer.mode: Require') },
     ]);
   });
 
