@@ -17,10 +17,14 @@ export function keptTLSModes(o: Pick<Observed, 'cluster' | 'retained'>, members:
   const recorded = recordedTLSModes(o.cluster.status);
   const known = members.length > 0 || recorded !== undefined ? members : retainedTLS(o);
   if (known.length === 0) return recorded ?? defaultTLSModes;
-  const previous = recorded ?? transitionalTLSModes;
+  const previous = recorded ?? strictestOf(known);
   const { peer, client } = commonTLSModes(known);
   return { peer: peer ?? previous.peer, client: client ?? previous.client };
 }
+
+/** For a change whose start is unknown. No member is opened, and each client that reaches all of them still does. */
+const strictestOf = (members: readonly MemberTLS[]): TLSModes =>
+  members.some(({ client }) => client === 'Require') ? defaultTLSModes : transitionalTLSModes;
 
 /** The modes that all these members have. Undefined for a side that is in the middle of a change. */
 export function commonTLSModes(members: readonly MemberTLS[]): {

@@ -9,7 +9,7 @@ import type { Warning } from '../shared/warning.ts';
 /** Warns of a client port with http, unless the spec asks for that. */
 export function openClientPortWarning(o: Observed): Warning | undefined {
   const { client } = wantedTLS(o);
-  if (client === 'Require' || o.cluster.spec.tls?.client.mode !== undefined) return undefined;
+  if (o.members.length === 0 || client === 'Require' || o.cluster.spec.tls?.client.mode !== undefined) return undefined;
   const exposure = isAuthOn(o) ? 'can guess passwords, and read those of others' : 'can read and write all keys';
   return {
     reason: 'ClientPortOpen',
@@ -27,7 +27,7 @@ export function openClientPortWarning(o: Observed): Warning | undefined {
  */
 export function openPeerPortWarning(o: Observed): Warning | undefined {
   const { peer, client } = wantedTLS(o);
-  const isOpen = peer === 'Off' || o.members.some((m) => m.pod !== undefined && currentTLS(m).peer !== 'On');
+  const isOpen = o.members.some((m) => peer === 'Off' || (m.pod !== undefined && currentTLS(m).peer !== 'On'));
   const protectsClients = client !== 'Off' || wantsAuth(o) || isAuthOn(o);
   const isOmitted = o.cluster.spec.tls?.peer.mode === undefined;
   if (!isOpen || !(protectsClients || isOmitted)) return undefined;
