@@ -59,8 +59,10 @@ export function currentAuthNotes(o: AuthStateInputs): AuthNotes {
       trimmed,
       ...(o.authNotes?.operator === undefined ? {} : { operator: '' }),
     };
-  const { uid: _, owners: __, ...notes } = o.authNotes;
-  return { ...notes, trimmed };
+  const { uid: _, owners, ...notes } = o.authNotes;
+  // The notes outlive a deleted EtcdCluster. A new one that never had `auth` has asked for no removal.
+  const isLeftOver = o.cluster.spec.auth === undefined && !owners.includes(o.cluster.metadata?.uid ?? '');
+  return { ...notes, made: isLeftOver ? [] : notes.made, trimmed };
 }
 
 /**

@@ -87,7 +87,7 @@ export function recordAuthNotes(o: Observed, notes: AuthNotes): readonly AuthSte
   const pvcs = o.members.flatMap(({ name, claim }) =>
     claim === undefined || claim.deleting ? [] : [{ name, uid: claim.uid }],
   );
-  const isCurrent = deepEqual(notes, before) && pvcs.every((pvc) => owners.includes(pvc.uid));
+  const isCurrent = deepEqual(notes, before) && [clusterName(o), ...pvcs].every((each) => owners.includes(each.uid));
   const isEmpty = notes.made.length === 0 && deepEqual(notes.passwords, {}) && notes.operator === undefined;
   if (isCurrent || (uid === undefined && isEmpty)) return [];
   const object = desiredAuthNotesConfigMap(clusterName(o), pvcs, { [authNotesKey]: JSON.stringify(notes) });

@@ -9,8 +9,8 @@ import { fromSnapshot } from '../../../../../support/builders/from-snapshot.ts';
 import { authOf } from '../../../../../support/fakes/auth.ts';
 import type { LogEntry } from '../../../../../support/fakes/raft-log.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../../support/loop/certificates.ts';
-import { createCluster, editSpec } from '../../../../../support/loop/lifecycle.ts';
-import { untilSettled } from '../../../../../support/loop/loop-end.ts';
+import { createCluster, editSpec, clusterOf, deleteCluster } from '../../../../../support/loop/lifecycle.ts';
+import { untilSettled, reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 import { addOperatorPod, addSnapshot } from '../../../../../support/loop/restored.ts';
 import {
@@ -163,4 +163,30 @@ test('root outlasts spec.auth, but its password does not return with the section
   expect(authOf(await logOf(env))).toEqual(rootEntries);
   await edit(env, { auth: authSpec({ enabled: false }) });
   expect(await passwordOf(env, 'root')).toBeUndefined();
+});
+
+describe('a new EtcdCluster that adopts the PVCs', () => {
+  async function adopted(spec: SpecChanges): Promise<TestEnv> {
+    const env = await clusterWith({ auth: authSpec() });
+    await deleteCluster(env, 'Background');
+    await reconcileUntil(env, new TestOperator(env), async () => (await clusterOf(env)) === undefined);
+    await createCluster(env, {
+      size: 1,
+      tls: tlsSpec('Require', 'Require'),
+      bootstrap: { retainedClaims: 'Adopt' },
+      ...spec,
+    });
+    await settle(env);
+    return env;
+  }
+
+  test('keeps authentication and all users if it has no auth', async () => {
+    expect(await authEntriesIn(await adopted({}))).toEqual(['Enabled', ...ofApp].sort());
+  });
+
+  test('manages them as before if it has auth', async () => {
+    const env = await adopted({ auth: authSpec() });
+    await edit(env, { auth: null });
+    expect(await authEntriesIn(env)).toEqual([]);
+  });
 });

@@ -251,12 +251,12 @@ test('everything that the operator has added goes with spec.auth', async () => {
   expect(await authEntriesIn(env)).toEqual([]);
 });
 
-test('a cluster that continues with the PVCs of a deleted one also removes what that one has added', async () => {
+test('a cluster that continues with the PVCs of a deleted one, and has auth, removes what that one has added', async () => {
   await putPassword(env, 'secret');
   await running({ auth: authSpec() });
   await deleteCluster(env, 'Background');
   await untilGone();
-  await create({ bootstrap: { retainedClaims: 'Adopt' } });
+  await create({ bootstrap: { retainedClaims: 'Adopt' }, auth: { enabled: false } });
   await untilSettled(env, both);
   expect(await authEntriesIn(env)).toEqual([]);
   await expectCompleteCluster(env, 3);

@@ -30,7 +30,7 @@ const inEtcd =
 const noted =
   (made: readonly AuthEntry[], passwords: Readonly<Record<string, string>> = { app: 'uid/1' }): Modifier =>
   (o) => {
-    const owners = o.members.flatMap(({ claim }) => claim?.uid ?? []);
+    const owners = [o.cluster.metadata?.uid ?? '', ...o.members.flatMap(({ claim }) => claim?.uid ?? [])];
     return { ...o, authNotes: { uid: 'notes', owners, clusterID: 'c1', made, passwords, trimmed: [] } };
   };
 
