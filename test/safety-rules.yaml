@@ -144,9 +144,11 @@ test/unit/controllers/cluster/loop/auth/managed-users.test.ts:
   - a user that was removed after the last snapshot does not return with fromBackup
   - no other restore into a new cluster removes a user that the spec has never listed
   - no recovery turns authentication off, or removes root
+  - a manifest without auth that adopts PVCs keeps their authentication and users
 test/unit/controllers/cluster/loop/auth/revocation.test.ts:
   - open watches end after a user has lost read access
   - a revocation is recorded before etcd applies it
+  - a pending restart after a revocation outlasts the EtcdCluster
   - a member whose watches are unknown restarts after a revocation
   - a watch counts as that of the recorder only while the recorder follows the cluster
   - revocations restart members at most once a day, and only in a maintenance window

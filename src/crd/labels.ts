@@ -132,6 +132,7 @@ export const annotations = {
   copiedEntry: `${group}/copied-entry`,
   checkedContainer: `${group}/checked-container`,
   joinPodUID: `${group}/join-pod-uid`,
+  revocationPodUID: `${group}/revocation-pod-uid`,
   /** On a PVC of a cluster with `standby`: `Follows` or `TakenOver`, and as JSON whose data it has. */
   standby: `${group}/standby`,
   copyOf: `${group}/copy-of`,

@@ -3,6 +3,7 @@ import { authenticationRule } from './rules/auth/authentication.rule.ts';
 import { grantsRule } from './rules/auth/grants.rule.ts';
 import { lockoutRule } from './rules/auth/lockout.rule.ts';
 import { loginRule } from './rules/auth/login.rule.ts';
+import { revocationsRule } from './rules/auth/revocations.rule.ts';
 import { userRule } from './rules/auth/user.rule.ts';
 import { performanceCheckRule } from './rules/check/check.rule.ts';
 import { faultsRule } from './rules/check/faults.rule.ts';
@@ -289,6 +290,7 @@ export const stages: readonly Stage[] = [
       { rule: preparationRule, needs: ['own leader', 'names', 'valid spec'] },
       { rule: tenantNamespacesRule, needs: [] },
       { rule: grantsRule, needs: ['own leader', 'running members', 'started members', 'own data', 'quorum', 'user'] },
+      { rule: revocationsRule, needs: ['own data'] },
       { rule: tracingRule, needs: [] },
       { rule: startsRule, needs: ['own data', 'no switch'] },
       { rule: incidentsRule, needs: ['own data', 'no switch'] },

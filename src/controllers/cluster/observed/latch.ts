@@ -27,6 +27,8 @@ export interface Latch {
   readonly memberRole?: 'Learner' | 'Voter';
   /** UID of the Pod in which the member has caught up as a learner. Only where it must restart before its promotion. */
   readonly joinPodUID?: string;
+  /** UID of the Pod that can still have a watch of a revoked user. Empty once it has none. */
+  readonly revocationPodUID?: string;
   /** The last etcd version that the operator gave the member. */
   readonly version?: string;
   /**
@@ -243,6 +245,7 @@ const noteFormats: { readonly [K in keyof Notes]: NoteFormat<Notes[K]> } = {
   lastEntry: logEntryFormat,
   copiedEntry: logEntryFormat,
   joinPodUID: text,
+  revocationPodUID: text,
   copyOf: {
     parse: (found) => parseJsonAs(found, isReplicationNote) ?? null,
     format: (note) => JSON.stringify(note ?? {}),

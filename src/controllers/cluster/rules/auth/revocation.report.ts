@@ -5,7 +5,7 @@
 import type { EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
 import type { AuthChange } from '../../../../etcd/auth.ts';
 import { windowsClosedAt } from '../../../../crd/helpers/windows.ts';
-import { clockSkewToleranceMs, latestPastTime, parseTimeMs, rfc3339, sinceOrNow } from '../../../../values/time.ts';
+import { latestPastTime, parseTimeMs, rfc3339, sinceOrNow } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { accountsOf } from '../../assess/auth/accounts.ts';
 import { isAuthOn } from '../../assess/auth/auth.ts';
@@ -17,6 +17,7 @@ import type { Step } from '../../steps/step.ts';
 import { revokesReadAccess } from './read-access.ts';
 import { etcdc } from '../shared/commands.ts';
 import type { Warning } from '../shared/warning.ts';
+import { membersWithRevokedWatches, restartingMembers, waitingMembers } from './revoked-watches.ts';
 
 type RevocationStatus = NonNullable<EtcdClusterStatus['revocation']>;
 
@@ -71,25 +72,6 @@ function isRevocation(o: Observed, steps: readonly Step[]): boolean {
   );
 }
 
-/** Without authentication, every client can read all keys anyway. */
-const membersWithPods = (o: Observed, uids: readonly string[] = []): readonly ObservedMember[] =>
-  isAuthOn(o) ? o.members.filter(({ pod }) => pod !== undefined && uids.includes(pod.uid)) : [];
-
-const restartingMembers = (o: Observed): readonly ObservedMember[] =>
-  membersWithPods(o, o.cluster.status?.revocation?.restartingPods);
-
-/** The members that can still have a watch from before a revocation, and whose restart is not requested yet. */
-const waitingMembers = (o: Observed): readonly ObservedMember[] =>
-  isOnlyRecorderWatching(o)
-    ? []
-    : membersWithPods(o, o.cluster.status?.revocation?.waitingPods).filter(
-        ({ name }) => o.watches?.streams[name] !== 0,
-      );
-
-/** Whether the recorder has followed the cluster while that had no more watch streams than a recorder needs. */
-const isOnlyRecorderWatching = ({ watches, history }: Observed): boolean =>
-  parseTimeMs(history?.backup.until ?? '') > (watches?.likeRecorderSince ?? Infinity) + clockSkewToleranceMs;
-
 const nextRestartAt = ({ cluster, now }: Observed): number =>
   latestPastTime(now, ...[cluster.status?.revocation?.restartTime ?? []].flat().map(parseTimeMs)) + restartIntervalMs;
 
@@ -116,10 +98,9 @@ const canRestartNow = (o: Observed, sinceTime: string): boolean =>
 
 /** Warns until each member that can have a watch of a revoked user has restarted. */
 export function revocationWarning(o: Observed): Warning | undefined {
-  const waiting = waitingMembers(o);
-  const all = o.members.filter((m) => waiting.includes(m) || restartingMembers(o).includes(m));
+  const all = membersWithRevokedWatches(o);
   if (all.length === 0) return undefined;
-  const when = waiting.length === 0 ? '' : describeRestartTime(o);
+  const when = waitingMembers(o).length === 0 ? '' : describeRestartTime(o);
   const flags = o.cluster.spec.maintenance?.windows === undefined ? [] : ['--ignore-window'];
   const first = areRestartsPaused(o) ? 'end the pause, and ' : '';
   return {

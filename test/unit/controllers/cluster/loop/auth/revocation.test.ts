@@ -19,8 +19,9 @@ import {
   untilQuiet,
   warningsOf,
 } from '../../../../../support/loop/accounts.ts';
-import { editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';
-import { expectCompleteCluster, untilSettled } from '../../../../../support/loop/loop-end.ts';
+import { CertificateControllerHarness, withCertificates } from '../../../../../support/loop/certificates.ts';
+import { editSpec, listAll, clusterOf, createCluster, deleteCluster } from '../../../../../support/loop/lifecycle.ts';
+import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { at, stopAtWrite, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 import { createOperation, OperationControllerHarness, withOperations } from '../../../../../support/loop/operations.ts';
 
@@ -282,4 +283,16 @@ test('a watch that opens between a failed removal and its retry ends too', async
   await watch(1, 1, 1);
   await editSpec(env, { paused: false });
   expect(await after(30_000)).toEqual(all);
+});
+
+test('a pending restart outlasts the EtcdCluster, whose Pods a new one adopts', async () => {
+  await watch(1, 0, 1);
+  await editSpec(env, { auth: { users: [] }, rollout: { paused: true } });
+  expect(await after(hourMs)).toEqual(none);
+  const { spec } = await env.cluster();
+  await deleteCluster(env, 'Orphan');
+  await reconcileUntil(env, operator, async () => (await clusterOf(env)) === undefined);
+  await createCluster(env, { ...spec, rollout: { paused: false } });
+  await untilSettled(env, withCertificates(operator, new CertificateControllerHarness(env)));
+  expect(await after(hourMs)).toEqual([true, false, true]);
 });

@@ -1,0 +1,35 @@
+// Which members can still have a watch of a user that has lost read access. Pure.
+import { clockSkewToleranceMs, parseTimeMs } from '../../../../values/time.ts';
+import { isAuthOn } from '../../assess/auth/auth.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+
+/** Without authentication, every client can read all keys anyway. */
+const membersWithPods = (o: Observed, uids: readonly string[] = []): readonly ObservedMember[] =>
+  isAuthOn(o) ? o.members.filter(({ pod }) => pod !== undefined && uids.includes(pod.uid)) : [];
+
+export const restartingMembers = (o: Observed): readonly ObservedMember[] =>
+  membersWithPods(o, o.cluster.status?.revocation?.restartingPods);
+
+/** The notes on the PVCs count too, because a new EtcdCluster that adopts the running Pods has no status. */
+function waitingPodUIDs({ cluster, members }: Observed): readonly string[] {
+  const { waitingPods = [], restartingPods = [] } = cluster.status?.revocation ?? {};
+  const noted = members.flatMap(({ latch }) => latch.revocationPodUID ?? []);
+  return [...waitingPods, ...noted.filter((uid) => !restartingPods.includes(uid))];
+}
+
+/** The members that can still have a watch of a revoked user. */
+export function membersWithRevokedWatches(o: Observed): readonly ObservedMember[] {
+  const pending = [...waitingMembers(o), ...restartingMembers(o)];
+  return o.members.filter((m) => pending.includes(m));
+}
+
+/** The members that can still have a watch from before a revocation, and whose restart is not requested yet. */
+export const waitingMembers = (o: Observed): readonly ObservedMember[] =>
+  isOnlyRecorderWatching(o)
+    ? []
+    : membersWithPods(o, waitingPodUIDs(o)).filter(({ name }) => o.watches?.streams[name] !== 0);
+
+/** Whether the recorder has followed the cluster while that had no more watch streams than a recorder needs. */
+const isOnlyRecorderWatching = ({ watches, history }: Observed): boolean =>
+  parseTimeMs(history?.backup.until ?? '') > (watches?.likeRecorderSince ?? Infinity) + clockSkewToleranceMs;

@@ -1,0 +1,32 @@
+// Which PVCs get the note of a pending revocation. The whole loop: loop/auth/revocation.test.ts.
+import { revocationsRule } from '../../../../../../src/controllers/cluster/rules/auth/revocations.rule.ts';
+import {
+  latched,
+  member,
+  members,
+  nameOf,
+  now,
+  observed,
+  pod,
+  voter,
+  withStatus,
+  type Modifier,
+} from '../../../../../support/builders/observed.ts';
+import { testRuleTable } from '../../../../../support/rule-table.ts';
+
+const authOn: Modifier = (o) => ({ ...o, auth: { at: now, entries: [{ kind: 'Enabled' }], passwords: {} } });
+const withNote = (revocationPodUID: string) =>
+  members(member('a', voter(), pod({ uid: 'watched' }), latched({ revocationPodUID })), member('b', voter()));
+const pending = withStatus({ revocation: { waitingPods: ['watched'] } });
+const noWatch: Modifier = (o) => ({ ...o, watches: { streams: { [nameOf('a')]: 0 } } });
+const notes = { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-aaaaa'] } as const;
+
+testRuleTable(revocationsRule, {
+  'no revocation': { given: observed(authOn) },
+  'a Pod waits for its restart': { given: observed(withNote(''), authOn, pending), expected: notes },
+  'its PVC has the note': { given: observed(withNote('watched'), authOn, pending) },
+  'only the note is left': { given: observed(withNote('watched'), authOn) },
+  'the note is of an earlier Pod': { given: observed(withNote('earlier'), authOn) },
+  'its last watch has ended': { given: observed(withNote('watched'), authOn, pending, noWatch), expected: notes },
+  'etcd does not answer': { given: observed(withNote('watched')) },
+});
