@@ -8,7 +8,9 @@ const podUIDs = (description: string) =>
 export const revocationStatusSchema = object(
   'Members restart after a user has lost read access, because etcd checks a watch only when it opens. Absent if no such restart is pending, and none has begun in the last day.',
   {
-    waitingPods: podUIDs('The UIDs of the Pods that can have a watch of a revoked user, and wait for the next rollout.'),
+    waitingPods: podUIDs(
+      'The UIDs of the Pods that can have a watch of a revoked user, and wait for the next rollout.',
+    ),
     sinceTime: Type.Optional(time('The time of the first revocation that waits.')),
     restartingPods: podUIDs('The UIDs of the Pods that the current rollout has still to restart.'),
     restartTime: Type.Optional(

@@ -71,7 +71,9 @@ test('it computes the same Pod hashes from its objects', async () => {
   const stored = [];
   for (const [index, member] of members.entries()) {
     const name = `etcd-${String(index)}`;
-    expect((await env.create(member.spec, name)).message).toBe('');
+    // Only a stored cluster can lack `auth.enabled` beside `requireCertificate: false`. No Pod hash has that field.
+    const login = member.spec.tls?.client.requireCertificate === false ? { auth: { enabled: false } } : {};
+    expect((await env.create({ ...login, ...member.spec }, name)).message).toBe('');
     stored.push({ ...member, spec: (await env.api.get(`${clustersPath}/${name}`)).object['spec'] });
   }
   // As server-side apply leaves these sections when it empties them.

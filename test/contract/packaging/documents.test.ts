@@ -47,6 +47,9 @@ const filesOfUsers = [
   'root.crt',
 ];
 
+/** The page on users begins with a part of a spec, which no command applies. */
+const enableAuthentication = `kubectl patch etcdclusters.etcdoperator.dev etcd --type=merge -p '{"spec":{"auth":{"enabled":true}}}'`;
+
 describe('the commands of', () => {
   // A scenario runs the commands of the quickstart.
   const others = pages.filter((page) => page !== 'docs/quickstart.md');
@@ -58,6 +61,7 @@ describe('the commands of', () => {
     const before = [
       'kubectl apply -f manifests/samples/cluster.yaml',
       reported('etcdclusters/etcd', { clusterID: 'cafe' }),
+      ...(page === 'docs/users.md' ? [enableAuthentication] : []),
     ];
     await shell.run(before.map((text) => ({ text, output: '' })));
     for (const block of blocksOf(page)) {
