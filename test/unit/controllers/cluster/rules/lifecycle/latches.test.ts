@@ -131,6 +131,7 @@ testRuleTable(latchesRule, {
         'authentication',
         'rebalance',
         'grants',
+        'revocations',
         'starts',
         'incidents',
       ],
