@@ -8,16 +8,34 @@ import type { KubeObject } from '../kube/objects.ts';
 import { formatShortList } from '../values/sentence.ts';
 import type { Consequence } from './consequences.ts';
 import { CliError, Kubectl, nameArgument } from './kubectl.ts';
+import { optionsOfKind } from './output.ts';
+
+/** The headings of the help, in their order. */
+export const commandGroups = ['Inspect', 'Access', 'Maintain', 'Back up and recover', 'Migrate'] as const;
 
 export interface Command {
+  /**
+   * Decides the common options. One that `reads` has --output, and answers with `show`. One that `creates` also has
+   * --dry-run, and calls `createOrPrint`. An `other` one changes an object, writes files or runs a program.
+   */
+  readonly kind: 'reads' | 'creates' | 'other';
+  readonly group: (typeof commandGroups)[number];
   /** What follows the name of the command. Words in brackets are optional. */
   readonly usage: string;
   readonly does: string;
+  /** The most usual one comes first. */
+  readonly examples: readonly [Example, ...Example[]];
   /** The minimum and maximum number of positional arguments. */
   readonly argCount: readonly [number, number];
   readonly options?: Readonly<Record<string, CommandOption>>;
   /** Resolves to the exit code. Default: 0. */
   readonly run: (call: Invocation) => Promise<number | void>;
+}
+
+interface Example {
+  readonly does: string;
+  /** What follows `kubectl etcdc`, as typed in a shell. */
+  readonly line: string;
 }
 
 export interface CommandOption extends ParseArgsOptionDescriptor {
@@ -33,9 +51,11 @@ export interface Invocation {
    * Writes to standard output, and escapes control characters. Line breaks stay: untrusted text goes through
    * `printableLines` first.
    */
-  readonly say: (text: string) => void;
-  /** Writes to standard error, with the escapes of `say`. */
+  readonly print: (text: string) => void;
+  /** Writes to standard error, with the escapes of `print`. */
   readonly warn: (text: string) => void;
+  /** Writes text for people. It is `print`, but `warn` with --output or --dry-run, which need clean output. */
+  readonly say: (text: string) => void;
   /** Asks a question, and resolves to true for yes. Absent if standard input is no terminal. */
   readonly ask?: ((question: string) => Promise<boolean>) | undefined;
 }
@@ -132,6 +152,12 @@ export const kubectlOptions: Readonly<Record<string, CommandOption>> = {
   kubeconfig: { type: 'string', does: 'the path of the kubeconfig. Default: as kubectl' },
   as: { type: 'string', does: 'the user or ServiceAccount of Kubernetes to act as. Default: you' },
 };
+
+/** All options of a command, except those for kubectl. */
+export const optionsOf = ({ kind, options }: Command): Readonly<Record<string, CommandOption>> => ({
+  ...optionsOfKind[kind],
+  ...options,
+});
 
 /** A kubectl with those of these options that the user has given. */
 export const kubectlWith = (values: Invocation['options']): Kubectl =>

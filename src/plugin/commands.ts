@@ -28,6 +28,7 @@ import { snapshotCommand } from './commands/tasks.ts';
 import { usageCommand } from './commands/usage.ts';
 import { usersCommand } from './commands/users.ts';
 import { readOperatorHeartbeats } from './operator.ts';
+import { isDryRun } from './output.ts';
 import { operatorAbsentMessage } from './status-screen.ts';
 
 /** Wraps a command that gives work to the operator, so that it says if no operator is there to do it. */
@@ -35,7 +36,7 @@ const withOperatorCheck = (command: Command): Command => ({
   ...command,
   async run(call) {
     const code = await command.run(call);
-    await printIfNoOperator(call);
+    if (!isDryRun(call)) await printIfNoOperator(call);
     return code;
   },
 });

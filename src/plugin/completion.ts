@@ -2,7 +2,7 @@
 // word that can follow.
 import { parseArgs } from 'node:util';
 import { isObjectName } from '../crd/schema/patterns.ts';
-import { clusterResource, kubectlOptions, kubectlWith, userResource } from './command.ts';
+import { clusterResource, kubectlOptions, kubectlWith, optionsOf, userResource } from './command.ts';
 import { commands } from './commands.ts';
 
 /** The last line of shell completion output, which tells the shell to offer no file names. */
@@ -25,7 +25,7 @@ export async function completions(words: readonly string[]): Promise<readonly st
 async function candidatesFor(name: string, args: string[]): Promise<readonly string[] | 'files'> {
   const command = commands[name];
   if (command === undefined || args.slice(0, -1).includes('--')) return [];
-  const options = { ...command.options, ...kubectlOptions };
+  const options = { ...optionsOf(command), ...kubectlOptions };
   if (args.at(-1)?.startsWith('-') === true) return Object.keys(options).map((option) => `--${option}`);
   const { values, positionals, tokens } = parseArgs({ args, options, strict: false, tokens: true });
   if (tokens.at(-1)?.kind !== 'positional') return [];

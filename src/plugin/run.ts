@@ -1,9 +1,17 @@
 // Reads the command line, and runs the command.
 import { parseArgs, type ParseArgsOptionDescriptor } from 'node:util';
 import { errorMessage } from '../errors.ts';
-import { kubectlOptions, kubectlWith, type Command, type CommandOption, type Invocation } from './command.ts';
+import {
+  kubectlOptions,
+  kubectlWith,
+  optionsOf,
+  type Command,
+  type CommandOption,
+  type Invocation,
+} from './command.ts';
 import { commands } from './commands.ts';
 import { CliError } from './kubectl.ts';
+import { outputFormats, printsData } from './output.ts';
 import { formatTable } from '../values/table.ts';
 import { operatorVersion } from '../version.ts';
 import { writeError } from './terminal.ts';
@@ -11,29 +19,31 @@ import { writeError } from './terminal.ts';
 /** Runs a command line. Resolves to the exit code. */
 export async function runPlugin(
   args: readonly string[],
-  say: Invocation['say'],
+  print: Invocation['print'],
   ask?: Invocation['ask'],
 ): Promise<number> {
   const [name = 'help', ...rest] = args;
   const command = commands[name];
   if (command === undefined) {
-    say(helpOrVersionText(name));
+    print(helpOrVersionText(name));
     return 0;
   }
   const { values, positionals } = parseCommandLine(name, command, rest);
   if (values['help'] === true) {
-    say(commandHelp(name, command));
+    print(commandHelp(name, command));
     return 0;
   }
   const [least, most] = command.argCount;
   if (positionals.length < least || positionals.length > most)
     throw new CliError(commandHelp(name, command).trimEnd().split('\n'));
+  if (!outputFormats.includes(String(values['output'] ?? 'json'))) throw new CliError('--output takes json or yaml.');
   return (
     (await command.run({
       kubectl: kubectlWith(values),
       args: positionals,
       options: values,
-      say,
+      print,
+      say: printsData({ options: values }) ? writeError : print,
       warn: writeError,
       ask,
     })) ?? 0
@@ -47,9 +57,10 @@ function helpOrVersionText(word: string): string {
   throw new CliError([`There is no command ${word}.`, ...generalHelp().split('\n')]);
 }
 
-function parseCommandLine(name: string, { usage, options = {} }: Command, args: readonly string[]) {
+function parseCommandLine(name: string, command: Command, args: readonly string[]) {
+  const { usage } = command;
   const help = { type: 'boolean', short: 'h' } as const;
-  const all: Record<string, ParseArgsOptionDescriptor> = { ...kubectlOptions, ...options, help };
+  const all: Record<string, ParseArgsOptionDescriptor> = { ...kubectlOptions, ...optionsOf(command), help };
   try {
     return parseArgs({ args: [...args], options: all, allowPositionals: true });
   } catch (error) {
@@ -72,11 +83,11 @@ Each command has --help. --version shows the version of the plugin.
 
 const firstSentence = (text: string): string => text.replace(/\. .*/, '');
 
-const commandHelp = (name: string, { usage, does, options = {} }: Command): string => `${does}.
+const commandHelp = (name: string, command: Command): string => `${command.does}.
 
-Usage: kubectl etcdc ${name} ${usage}
+Usage: kubectl etcdc ${name} ${command.usage}
 
-${formatTable(Object.entries({ ...options, ...kubectlOptions }).map(optionRow)).join('\n')}
+${formatTable(Object.entries({ ...optionsOf(command), ...kubectlOptions }).map(optionRow)).join('\n')}
 `;
 
 const optionRow = ([name, { type, short, does }]: [string, CommandOption]): string[] => [

@@ -11,8 +11,14 @@ import { clusterResource, pluginCommandFor, type Invocation } from './command.ts
 import { CliError } from './kubectl.ts';
 import { formatProgressBar } from './progress-bar.ts';
 
+/** The option of each command that waits for the operator. */
+export const timeoutOption = {
+  timeout: { type: 'string', does: 'fail if the wait takes longer, such as 10m. The work goes on' },
+} as const;
+
 export const waitOption = {
   wait: { type: 'boolean', does: 'show the progress until the end. Ctrl-C ends only the wait' },
+  ...timeoutOption,
 } as const;
 
 /**

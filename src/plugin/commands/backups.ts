@@ -10,8 +10,14 @@ import { nothingStoredError } from '../backups/stored-restore.ts';
 import { pluginCommandFor, type Command } from '../command.ts';
 
 export const backupsCommand: Command = {
+  kind: 'reads',
+  group: 'Back up and recover',
   usage: '[NAME]',
   does: 'Lists the snapshots and recovery windows in the store',
+  examples: [
+    { does: 'List the backups of shop', line: 'backups shop' },
+    { does: 'List those of a lost cluster, by its manifest', line: 'backups -f shop.yaml' },
+  ],
   argCount: [0, 1],
   options: storeOptions,
   async run(call) {

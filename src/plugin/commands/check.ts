@@ -4,11 +4,17 @@ import { printableLines } from '../../values/printable.ts';
 import { formatTable } from '../../values/table.ts';
 import { namedOrOnlyCluster, printIfPaused, type Invocation, type Command } from '../command.ts';
 import { CliError } from '../kubectl.ts';
-import { runOperation } from './follow.ts';
+import { isDryRun, printManifest, show } from '../output.ts';
+import { timeoutOption } from '../wait.ts';
+import { resultOutputOption, runOperation } from './follow.ts';
+import { operationManifest } from './tasks.ts';
 
 export const checkCommand: Command = {
+  kind: 'creates',
+  group: 'Maintain',
   usage: '[NAME]',
   does: 'Writes to a cluster for a minute, and says how fast it is',
+  examples: [{ does: 'Measure what clients notice when the leader is evicted', line: 'check shop --stop-leader' }],
   argCount: [0, 1],
   options: {
     'writes-per-second': { type: 'string', does: 'from 1 to 1000. Default: 150' },
@@ -16,18 +22,22 @@ export const checkCommand: Command = {
     'stop-leader': { type: 'boolean', does: 'meanwhile, evict the leader as a drain does' },
     'kill-leader': { type: 'boolean', does: 'meanwhile, kill the leader as when its node dies' },
     'ignore-window': { type: 'boolean', does: 'end the leader also outside of the maintenance windows' },
+    ...resultOutputOption,
+    ...timeoutOption,
   },
   async run(call) {
     const asked = { check: parseCheckOptions(call), ignoreWindow: call.options['ignore-window'] === true };
     const cluster = await namedOrOnlyCluster(call);
-    printIfPaused(call, cluster);
     const task = { type: 'CheckPerformance', ...asked, ttlAfterFinished: '7d' } as const;
+    const generateName = 'check-';
+    if (isDryRun(call)) return printManifest(call, operationManifest(cluster, generateName, task));
+    printIfPaused(call, cluster);
     const result = await runOperation(call, cluster, task, {
-      generateName: 'check-',
+      generateName,
       workName: 'The test',
       resultOf: (status) => (status.check?.verdict === undefined ? undefined : status.check),
     });
-    call.say(checkScreen(result));
+    show(call, result, () => checkScreen(result));
     return result.verdict === 'Good' ? 0 : 1;
   },
 };

@@ -15,8 +15,11 @@ import {
 import { CliError, nameArgument } from '../kubectl.ts';
 
 export const connectCommand: Command = {
+  kind: 'reads',
+  group: 'Access',
   usage: 'NAME',
   does: 'Shows how to connect to an EtcdCluster, or as an EtcdUser',
+  examples: [{ does: 'Show how to reach the cluster shop', line: 'connect shop' }],
   argCount: [1, 1],
   options: {
     user: { type: 'string', does: 'for an EtcdCluster: root, or a user of auth.users. Default: the first one' },

@@ -18,8 +18,11 @@ import { updatePrivateFiles } from '../private-files.ts';
 import { pollUntilEnd, waitOption } from '../wait.ts';
 
 export const credentialsCommand: Command = {
+  kind: 'other',
+  group: 'Access',
   usage: 'USER DIR',
   does: 'Writes the login of an EtcdUser, or of etcdcluster/NAME, to files',
+  examples: [{ does: 'Write the login of the EtcdUser api to a folder', line: 'credentials api /etc/api/etcd' }],
   argCount: [2, 2],
   options: {
     user: { type: 'string', does: 'for an EtcdCluster: root, or a user of auth.users. Default: the first one' },
@@ -85,8 +88,13 @@ async function readCredentials({ kubectl }: Invocation, info: ConnectionInfo): P
 }
 
 export const replaceLoginCommand: Command = {
+  kind: 'other',
+  group: 'Access',
   usage: 'USER',
   does: 'Gives an EtcdUser a new password or certificate',
+  examples: [
+    { does: 'Replace the login of the EtcdUser api, and wait for the new one', line: 'replace-login api --wait' },
+  ],
   argCount: [1, 1],
   options: { ...yesOption, ...waitOption },
   async run(call) {

@@ -6,8 +6,11 @@ import { clusterDisplayKey, getNamedCluster, namespaceFlagOf, type Command, type
 import { CliError, nameArgument } from '../kubectl.ts';
 
 export const ctlCommand: Command = {
+  kind: 'other',
+  group: 'Access',
   usage: 'NAME -- ARGUMENTS',
   does: 'Runs etcdctl in a healthy member, with the right certificates',
+  examples: [{ does: 'List the keys below /shop/', line: 'ctl shop -- get /shop/ --prefix --keys-only' }],
   argCount: [2, Infinity],
   async run(call) {
     const cluster = await getNamedCluster(call);

@@ -2,12 +2,13 @@
 import { hasNames, isAboutKeys, namesSecretOf, resultKeyOf, type NamingField } from '../../crd/helpers/key-names.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation, EtcdOperationStatus } from '../../crd/schema/etcdoperation.ts';
-import { apiVersion, etcdOperations, group } from '../../crd/kinds.ts';
+import { etcdOperations, group } from '../../crd/kinds.ts';
 import type { Secret } from '../../kube/objects.ts';
 import { printableLines } from '../../values/printable.ts';
-import { namespaceFlagOf, type Invocation } from '../command.ts';
+import type { Invocation } from '../command.ts';
+import { createObject } from '../output.ts';
 import { stopAdvice, taskError, waitForTask } from '../wait.ts';
-import type { OperationRequest } from './tasks.ts';
+import { operationManifest, type OperationRequest } from './tasks.ts';
 
 /** How `runOperation` names an EtcdOperation, and reads the result from its status. */
 interface FollowOptions<T> {
@@ -19,18 +20,22 @@ interface FollowOptions<T> {
 
 const operationResource = `${etcdOperations.plural}.${group}`;
 
-/** Creates an EtcdOperation, and waits for its result. Throws a CliError if it ends without one, or needs a person. */
+/** --output of a command that creates an operation for the sake of its result. */
+export const resultOutputOption = {
+  output: { type: 'string', short: 'o', does: 'json or yaml: print the result, or with --dry-run the manifest' },
+} as const;
+
+/**
+ * Creates an EtcdOperation, and waits for its result. Throws a CliError if it ends without one, or needs a person.
+ * It ignores --dry-run, because the preview of a restore of keys is an operation too.
+ */
 export async function runOperation<T>(
   call: Invocation,
   cluster: EtcdCluster,
   task: OperationRequest,
   { generateName, workName, resultOf: answerIn }: FollowOptions<T>,
 ): Promise<NonNullable<T>> {
-  const spec = { clusterName: cluster.metadata?.name, ...task };
-  const input = JSON.stringify({ apiVersion, kind: etcdOperations.kind, metadata: { generateName }, spec });
-  const created = await call.kubectl.json<EtcdOperation>(['create', namespaceFlagOf(cluster), '--filename=-'], {
-    input,
-  });
+  const created = await createObject<EtcdOperation>(call, operationManifest(cluster, generateName, task));
   if (workName !== undefined)
     call.say(`${workName} goes on also if you end this command. ${stopAdvice(operationResource, created)}\n`);
   const status = await waitForTask(call, operationResource, created);

@@ -17,8 +17,11 @@ import { CliError } from '../kubectl.ts';
 import { waitForClusterIfAsked, waitOption } from '../wait.ts';
 
 export const hibernateCommand: Command = {
+  kind: 'other',
+  group: 'Maintain',
   usage: 'NAME',
   does: 'Stops all members. Their data stays',
+  examples: [{ does: 'Stop the members, and wait until they are gone', line: 'hibernate shop --wait' }],
   argCount: [1, 1],
   options: { ...yesOption, ...waitOption },
   async run(call) {
@@ -38,8 +41,11 @@ export const hibernateCommand: Command = {
 };
 
 export const wakeCommand: Command = {
+  kind: 'other',
+  group: 'Maintain',
   usage: 'NAME',
   does: 'Starts all members of a hibernated cluster again',
+  examples: [{ does: 'Start the members, and wait until they are ready', line: 'wake shop --wait' }],
   argCount: [1, 1],
   options: waitOption,
   async run(call) {

@@ -7,8 +7,14 @@ import { localZone } from '../recovery-target.ts';
 import { showKeyHistory } from './keys.ts';
 
 export const historyCommand: Command = {
+  kind: 'reads',
+  group: 'Back up and recover',
   usage: '[NAME]',
   does: 'Shows to which points in time a cluster can be restored',
+  examples: [
+    { does: 'Show the recovery window', line: 'history shop' },
+    { does: 'Find out when a key was deleted', line: 'history shop --key=/shop/cart' },
+  ],
   argCount: [0, 1],
   options: {
     key: { type: 'string', does: 'list when this key was written and deleted, the newest change first' },

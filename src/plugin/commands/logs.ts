@@ -8,8 +8,11 @@ import { formatRecorderLogLine } from '../recorder-log.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 
 export const logsCommand: Command = {
+  kind: 'reads',
+  group: 'Inspect',
   usage: 'NAME',
   does: 'Shows the logs of members and recorder by time. * marks the leader',
+  examples: [{ does: 'Show the last ten minutes', line: 'logs shop --since=10m' }],
   argCount: [1, 1],
   options: {
     follow: { type: 'boolean', short: 'f', does: 'follow the logs' },

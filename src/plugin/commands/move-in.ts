@@ -34,12 +34,16 @@ import {
   sourceSettingsOf,
   type SourceEtcdSettings,
 } from '../move-in/settings.ts';
+import { isDryRun } from '../output.ts';
 import { waitOption } from '../wait.ts';
 import { createOperation } from './tasks.ts';
 
 export const moveInCommand: Command = {
+  kind: 'reads',
+  group: 'Migrate',
   usage: 'WORKLOAD',
   does: 'Prints the manifest of a cluster that replicates this etcd. Changes nothing',
+  examples: [{ does: 'Print a standby for the StatefulSet etcd', line: 'move-in statefulset/etcd --name=shop' }],
   argCount: [1, 1],
   options: {
     name: { type: 'string', does: 'the name of the new cluster. Default: that of the StatefulSet, with -new' },
@@ -185,8 +189,11 @@ async function sourcePodNames(kubectl: Kubectl, set: StatefulSet): Promise<reado
 }
 
 export const switchCommand: Command = {
+  kind: 'creates',
+  group: 'Migrate',
   usage: 'NAME',
   does: 'Lets a standby take over from its source. Writes stop briefly',
+  examples: [{ does: 'Cut over to the standby shop, and wait for the end', line: 'switch shop --wait' }],
   argCount: [1, 1],
   options: { ...yesOption, ...waitOption },
   async run(call) {
@@ -201,7 +208,7 @@ export const switchCommand: Command = {
       ignoreWindow: false,
       clusterID: cluster.status?.clusterID ?? '',
     });
-    call.say(`The next steps: ${pluginCommandFor(cluster, 'status')} -w\n`);
+    if (!isDryRun(call)) call.say(`The next steps: ${pluginCommandFor(cluster, 'status')} -w\n`);
   },
 };
 

@@ -11,11 +11,12 @@ import {
   type Invocation,
 } from '../command.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
-import { waitOption } from '../wait.ts';
-import { runOperation } from './follow.ts';
-import { createOperation, type OperationRequest } from './tasks.ts';
+import { isDryRun, printManifest, show } from '../output.ts';
+import { timeoutOption, waitOption } from '../wait.ts';
+import { resultOutputOption, runOperation } from './follow.ts';
+import { createOperation, operationManifest, type OperationRequest } from './tasks.ts';
 
-interface OperationCommand extends Omit<Command, 'run'> {
+interface OperationCommand extends Omit<Command, 'kind' | 'run'> {
   /** The operation for this command line. Throws a CliError for a mistake. */
   readonly requestOf: (call: Invocation, cluster: EtcdCluster) => Omit<OperationRequest, 'ignoreWindow'>;
 }
@@ -26,6 +27,7 @@ const ttlAfterFinished = '24h';
 /** A command that creates an operation for the named cluster, and takes --wait. */
 const operationCommand = ({ requestOf, options, ...help }: OperationCommand): Command => ({
   ...help,
+  kind: 'creates',
   options: { ...options, ...waitOption },
   async run(call) {
     const cluster = await getNamedCluster(call);
@@ -39,16 +41,26 @@ const ignoreWindowOption = {
 } as const;
 
 export const restartCommand = operationCommand({
+  group: 'Maintain',
   usage: 'NAME',
   does: 'Restarts all members, one at a time',
+  examples: [
+    {
+      does: 'Restart the members, and wait at most ten minutes for the end',
+      line: 'restart shop --wait --timeout=10m',
+    },
+    { does: 'Print the EtcdOperation, for a review or for Git', line: 'restart shop --dry-run' },
+  ],
   argCount: [1, 1],
   options: ignoreWindowOption,
   requestOf: () => ({ type: 'Restart' }),
 });
 
 export const defragmentCommand = operationCommand({
+  group: 'Maintain',
   usage: 'NAME [MEMBER]',
   does: 'Gives unused space back to the disks, one member at a time',
+  examples: [{ does: 'Defragment all members, and wait for the end', line: 'defragment shop --wait' }],
   argCount: [1, 2],
   options: {
     compact: { type: 'boolean', does: 'first delete the old values of all keys' },
@@ -63,8 +75,10 @@ export const defragmentCommand = operationCommand({
 });
 
 export const moveLeaderCommand = operationCommand({
+  group: 'Maintain',
   usage: 'NAME [MEMBER]',
   does: 'Makes MEMBER the leader, or else any other healthy voter',
+  examples: [{ does: 'Make shop-bbbbn the leader', line: 'move-leader shop shop-bbbbn' }],
   argCount: [1, 2],
   requestOf: ({ args: [, member] }, cluster) => ({
     type: 'MoveLeader',
@@ -73,8 +87,10 @@ export const moveLeaderCommand = operationCommand({
 });
 
 export const replaceMemberCommand = operationCommand({
+  group: 'Maintain',
   usage: 'NAME MEMBER',
   does: 'Replaces a member and its volume with new ones',
+  examples: [{ does: 'Replace a member whose disk is slow', line: 'replace-member shop shop-bbbbn --wait' }],
   argCount: [2, 2],
   options: yesOption,
   requestOf: ({ args: [, member = ''] }, cluster) => ({
@@ -85,8 +101,10 @@ export const replaceMemberCommand = operationCommand({
 });
 
 export const recoverQuorumCommand = operationCommand({
+  group: 'Back up and recover',
   usage: 'NAME',
   does: 'Continues after a loss of quorum with the data that is left',
+  examples: [{ does: 'Continue with the member that has most data', line: 'recover-quorum shop --wait' }],
   argCount: [1, 1],
   options: {
     survivor: { type: 'string', does: 'the member whose data stays. Default: the one that has most' },
@@ -106,8 +124,10 @@ export const recoverQuorumCommand = operationCommand({
 });
 
 export const rotateCACommand = operationCommand({
+  group: 'Maintain',
   usage: 'NAME',
   does: 'Replaces all CAs. Clients get ten minutes to reload, unless you hold it',
+  examples: [{ does: 'Replace the CAs after a key was stolen', line: 'rotate-ca shop --wait' }],
   argCount: [1, 1],
   options: yesOption,
   requestOf(_, cluster) {
@@ -117,19 +137,27 @@ export const rotateCACommand = operationCommand({
 });
 
 export const checkIntegrityCommand: Command = {
+  kind: 'creates',
+  group: 'Maintain',
   usage: 'NAME',
   does: 'Compares the data of all members, and says if it differs',
+  examples: [{ does: 'Compare the members of shop', line: 'check-integrity shop' }],
   argCount: [1, 1],
+  options: { ...resultOutputOption, ...timeoutOption },
   async run(call) {
     const task = { type: 'CheckIntegrity', ignoreWindow: false, ttlAfterFinished } as const;
-    const result = await runOperation(call, await getNamedCluster(call), task, {
-      generateName: 'checkintegrity-',
+    const cluster = await getNamedCluster(call);
+    const generateName = 'checkintegrity-';
+    if (isDryRun(call)) return printManifest(call, operationManifest(cluster, generateName, task));
+    const result = await runOperation(call, cluster, task, {
+      generateName,
       resultOf: ({ result, message }) => (result === 'Succeeded' ? message : undefined),
     });
-    call.say(printableLines([result]));
     // The operation also succeeds if the data differs.
     const { status } = await getNamedCluster(call);
-    return new Set(status?.integrity?.members?.map(({ hash }) => hash)).size === 1 ? 0 : 1;
+    const identical = new Set(status?.integrity?.members?.map(({ hash }) => hash)).size === 1;
+    show(call, { identical, message: result, ...status?.integrity }, () => printableLines([result]));
+    return identical ? 0 : 1;
   },
 };
 

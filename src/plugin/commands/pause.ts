@@ -5,8 +5,11 @@ import { clusterDisplayKey, clusterResource, pluginCommandFor, type Command, typ
 import { nameArgument } from '../kubectl.ts';
 
 export const pauseCommand: Command = {
+  kind: 'other',
+  group: 'Maintain',
   usage: 'NAME',
   does: 'Stops all changes and repairs by the operator. The members keep running',
+  examples: [{ does: 'Keep the operator away while you work by hand', line: 'pause shop' }],
   argCount: [1, 1],
   async run(call) {
     const cluster = await annotate(call, `${annotations.paused}=true`);
@@ -17,8 +20,11 @@ export const pauseCommand: Command = {
 };
 
 export const resumeCommand: Command = {
+  kind: 'other',
+  group: 'Maintain',
   usage: 'NAME',
   does: 'Ends a pause',
+  examples: [{ does: 'Let the operator work on shop again', line: 'resume shop' }],
   argCount: [1, 1],
   async run(call) {
     const cluster = await annotate(call, `${annotations.paused}-`);

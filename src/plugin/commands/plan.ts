@@ -8,8 +8,11 @@ import { fetchDebugPage } from '../operator.ts';
 
 /** Previews an edit: Kubernetes dry-runs the file, and the rules of the operator are evaluated on the result. */
 export const planCommand: Command = {
+  kind: 'reads',
+  group: 'Maintain',
   usage: 'FILE',
   does: 'Shows what a changed EtcdCluster would do. Applies nothing',
+  examples: [{ does: 'Preview an edit before you apply it', line: 'plan shop.yaml' }],
   argCount: [1, 1],
   async run({ kubectl, args: [file = ''], say }) {
     for (const cluster of await clustersInFile(kubectl, file)) say(await explainPlannedEdit(kubectl, cluster));

@@ -26,8 +26,11 @@ import { memberLogsArgs, recorderLogsArgs, recorderSelectorOf } from './logs.ts'
 import { listClusterUsers } from './users.ts';
 
 export const reportCommand: Command = {
+  kind: 'other',
+  group: 'Inspect',
   usage: 'NAME',
   does: 'Writes a file for a bug report, without secrets',
+  examples: [{ does: 'Write etcdc-report-shop.tgz', line: 'report shop' }],
   argCount: [1, 1],
   async run(call) {
     const cluster = await getNamedCluster(call);

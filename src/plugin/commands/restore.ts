@@ -24,8 +24,17 @@ import { resolveStoredSource, storedSourceOptions } from './restore-stored.ts';
 import { createOperation } from './tasks.ts';
 
 export const restoreCliCommand: Command = {
+  kind: 'creates',
+  group: 'Back up and recover',
   usage: 'NAME [NEW]',
   does: 'Creates NEW from EtcdSnapshot NAME, or with --at from cluster NAME',
+  examples: [
+    {
+      does: 'Create the cluster copy with the data that shop had ten minutes ago',
+      line: "restore shop copy --at='10 minutes ago'",
+    },
+    { does: 'Bring deleted keys back into shop', line: "restore shop --prefix=/shop/ --at='10 minutes ago'" },
+  ],
   argCount: [0, 2],
   options: {
     at: { type: 'string', does: "'10 minutes ago', 'yesterday 10:15', RFC 3339, a revision, newest" },
@@ -47,7 +56,8 @@ export const restoreCliCommand: Command = {
     const stray = [...storedSourceOptions, 'accept-loss'].find((option) => option in call.options);
     if (stray !== undefined)
       throw new CliError(`--${stray} does not work with --prefix or --key. Nothing has changed.`);
-    return runKeyRestore(call);
+    // With --dry-run, the preview is the output.
+    return runKeyRestore(call.options['output'] === undefined ? { ...call, say: call.print } : call);
   },
 };
 

@@ -11,8 +11,14 @@ import { operatorAbsentMessage, overviewScreen, statusScreen, type ScreenContext
 import { clearScreen, paint } from '../terminal.ts';
 
 export const statusCommand: Command = {
+  kind: 'reads',
+  group: 'Inspect',
   usage: '[NAME]',
   does: 'Shows whether a cluster works, what happens now, and what you must do',
+  examples: [
+    { does: 'Show one cluster, and follow its changes', line: 'status shop -w' },
+    { does: 'List the clusters of all namespaces', line: 'status -A' },
+  ],
   argCount: [0, 1],
   options: {
     watch: { type: 'boolean', short: 'w', does: 'follow the changes' },

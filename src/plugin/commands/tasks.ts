@@ -7,7 +7,6 @@ import { printableLines } from '../../values/printable.ts';
 import {
   confirm,
   getNamedCluster,
-  namespaceFlagOf,
   clusterDisplayKey,
   printIfPaused,
   type Invocation,
@@ -15,11 +14,15 @@ import {
 } from '../command.ts';
 import { consequenceOf } from '../consequences.ts';
 import { CliError } from '../kubectl.ts';
+import { createOrPrint, isDryRun, type Manifest } from '../output.ts';
 import { taskError, waitForTask, waitOption, type Task } from '../wait.ts';
 
 export const snapshotCommand: Command = {
+  kind: 'creates',
+  group: 'Back up and recover',
   usage: 'NAME',
   does: 'Saves a cluster to its spec.backup.destination',
+  examples: [{ does: 'Take a snapshot, and wait until it is stored', line: 'snapshot shop --wait' }],
   argCount: [1, 1],
   options: waitOption,
   async run(call) {
@@ -28,51 +31,51 @@ export const snapshotCommand: Command = {
       throw new CliError(
         `${clusterDisplayKey(cluster)} has no spec.backup.destination. Set it. Without restrictDestination, you can also apply an EtcdSnapshot with a destination.`,
       );
-    const created = await createTaskObject(call, cluster, etcdSnapshots, 'snapshot', {});
-    await waitIfAsked(call, etcdSnapshots, created);
+    await startTask(call, cluster, etcdSnapshots, taskManifest(cluster, etcdSnapshots, 'snapshot-', {}));
   },
 };
 
 export type OperationRequest = Omit<EtcdOperationSpec, 'clusterName'>;
 
-/** Creates an EtcdOperation. Asks first if it is destructive, and waits for its end with --wait. */
+/** Creates an EtcdOperation, or prints it with --dry-run. Asks first if it is destructive, and obeys --wait. */
 export async function createOperation(call: Invocation, cluster: EtcdCluster, task: OperationRequest): Promise<void> {
   const consequence = consequenceOf(task, clusterDisplayKey(cluster));
-  if (consequence !== undefined) await confirm(call, consequence);
-  const created = await createTaskObject(call, cluster, etcdOperations, task.type.toLowerCase(), task);
-  printIfPaused(call, cluster);
-  await waitIfAsked(call, etcdOperations, created);
+  if (consequence !== undefined && !isDryRun(call)) await confirm(call, consequence);
+  await startTask(call, cluster, etcdOperations, operationManifest(cluster, `${task.type.toLowerCase()}-`, task));
 }
 
-/**
- * With --wait: prints the progress and the result of an EtcdOperation or EtcdSnapshot. Throws a CliError unless it
- * succeeds.
- */
-async function waitIfAsked(call: Invocation, { plural }: Kind<KubeObject>, task: Task): Promise<void> {
-  if (call.options['wait'] !== true) return;
+/** Creates an EtcdOperation or EtcdSnapshot, and says how to follow it, or with --wait follows it. */
+async function startTask(
+  call: Invocation,
+  cluster: EtcdCluster,
+  { kind, plural }: Kind<KubeObject>,
+  manifest: Manifest,
+): Promise<void> {
+  const task = await createOrPrint<Task>(call, manifest);
+  if (task === undefined) return;
   const resource = `${plural}.${group}`;
+  const name = task.metadata?.name ?? '';
+  const { namespace } = manifest.metadata;
+  call.say(`${kind} ${name} is created. To follow it: kubectl -n ${namespace} get ${resource} ${name} -w\n`);
+  if (kind === etcdOperations.kind) printIfPaused(call, cluster);
+  if (call.options['wait'] !== true) return;
   const status = await waitForTask(call, resource, task);
   if (status?.result !== 'Succeeded') throw taskError(resource, task, status);
   call.say(printableLines([status.message ?? '']));
 }
 
-/**
- * Creates an EtcdOperation or EtcdSnapshot, and prints the command that watches it. Kubernetes generates the name, so
- * the task runs once.
- */
-async function createTaskObject(
-  { kubectl, say }: Invocation,
-  cluster: EtcdCluster,
-  { apiVersion, kind, plural }: Kind<KubeObject>,
-  prefix: string,
+export const operationManifest = (cluster: EtcdCluster, generateName: string, task: OperationRequest): Manifest =>
+  taskManifest(cluster, etcdOperations, generateName, task);
+
+/** The manifest of each EtcdOperation and EtcdSnapshot of the plugin. Its name is generated, so the task runs once. */
+const taskManifest = (
+  { metadata }: EtcdCluster,
+  { apiVersion, kind }: Kind<KubeObject>,
+  generateName: string,
   task: object,
-): Promise<Task> {
-  const clusterName = cluster.metadata?.name ?? '';
-  const namespace = cluster.metadata?.namespace ?? '';
-  const metadata = { namespace, generateName: `${prefix}-` };
-  const input = JSON.stringify({ apiVersion, kind, metadata, spec: { clusterName, ...task } });
-  const created = await kubectl.json<Task>(['create', namespaceFlagOf(cluster), '--filename=-'], { input });
-  const name = created.metadata?.name ?? '';
-  say(`${kind} ${name} is created. To follow it: kubectl -n ${namespace} get ${plural}.${group} ${name} -w\n`);
-  return created;
-}
+): Manifest => ({
+  apiVersion,
+  kind,
+  metadata: { namespace: metadata?.namespace ?? '', generateName },
+  spec: { clusterName: metadata?.name ?? '', ...task },
+});

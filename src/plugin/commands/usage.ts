@@ -5,33 +5,40 @@ import { getSystemErrorMap } from 'node:util';
 import { maxUsageDepth } from '../../crd/helpers/usage.ts';
 import type { UsageScope } from '../../crd/schema/usage.ts';
 import { errorMessage } from '../../errors.ts';
-import { printableJSON, printableLines } from '../../values/printable.ts';
+import { printableLines } from '../../values/printable.ts';
 import { withFullStop } from '../../values/sentence.ts';
 import { clusterDisplayKey, namedOrOnlyCluster, type Command, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
+import { show } from '../output.ts';
 import { usageScreen } from '../usage/screen.ts';
 import { verdictOf, type UsageResult } from '../usage/verdict.ts';
+import { timeoutOption } from '../wait.ts';
 import { resultWithNames, runOperation } from './follow.ts';
 
 /** `kubectl etcdc usage`. Only the report goes to standard output. */
 export const usageCommand: Command = {
+  kind: 'reads',
+  group: 'Inspect',
   usage: '[NAME]',
   does: 'Shows what fills the database, and what is written most',
+  examples: [
+    { does: 'Show what fills the database of shop', line: 'usage shop' },
+    { does: 'Look below one prefix of a snapshot file', line: 'usage --file=snapshot.db --prefix=/registry/' },
+  ],
   argCount: [0, 1],
   options: {
     file: { type: 'string', does: 'instead of a cluster: a snapshot or db file, also compressed or archived' },
     prefix: { type: 'string', does: 'list only the keys that begin with this text' },
     depth: { type: 'string', does: `levels of prefixes, from 1 to ${maxUsageDepth}. Default: more where the data is` },
-    output: { type: 'string', short: 'o', does: 'json: print the whole report' },
     html: { type: 'string', does: 'also write a page with a treemap to this file' },
+    ...timeoutOption,
   },
   async run(call) {
-    const { file, output, html } = call.options;
+    const { file, html } = call.options;
     const scope = parseScope(call);
     await checkOptions(call);
     const result = await (file === undefined ? analyzeCluster(call, scope) : analyzeFile(call, String(file), scope));
-    const json = JSON.stringify({ verdict: verdictOf(result), ...result.report }, undefined, 2);
-    call.say(output === 'json' ? `${printableJSON(json)}\n` : usageScreen(result, scope));
+    show(call, { verdict: verdictOf(result), ...result.report }, () => usageScreen(result, scope));
     if (html === undefined) return;
     const { usagePage } = await import('../usage/page.ts');
     await writeFile(String(html), usagePage(result)).catch(failWith('write', String(html)));
@@ -48,8 +55,7 @@ function parseScope({ options: { prefix, depth } }: Invocation): UsageScope {
 }
 
 /** Throws a CliError for options that conflict, before any work begins. */
-async function checkOptions({ args, options: { file, output = 'json', html } }: Invocation): Promise<void> {
-  if (output !== 'json') throw new CliError('--output takes only json.');
+async function checkOptions({ args, options: { file, html } }: Invocation): Promise<void> {
   if (file === undefined) return;
   if (args.length > 0) throw new CliError('Choose one: the name of a cluster, or --file.');
   if (html !== undefined && (await identityOf(String(file))) === (await identityOf(String(html))))

@@ -16,8 +16,11 @@ import {
 import { CliError, type Kubectl } from '../kubectl.ts';
 
 export const usersCommand: Command = {
+  kind: 'reads',
+  group: 'Access',
   usage: '[NAME]',
   does: 'Shows who can do what in a cluster',
+  examples: [{ does: 'List the users of shop, with their permissions', line: 'users shop' }],
   argCount: [0, 1],
   async run(call) {
     const clusters = await clustersOf(call);

@@ -43,7 +43,7 @@ test.each([
   const options = Object.fromEntries([...words.slice(args.length), '--yes'].map((flag) => [flag.slice(2), true]));
   const said: string[] = [];
   const say = (text: string) => void said.push(text);
-  await commands[name]?.run({ kubectl: new WithCluster([]), args, options, say, warn: say });
+  await commands[name]?.run({ kubectl: new WithCluster([]), args, options, say, print: say, warn: say });
   expect(said).not.toEqual([]);
   expectExample(`docs/${page}.md`, `kubectl etcdc ${line}`, said.join(''));
 });

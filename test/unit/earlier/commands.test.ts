@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
+import { optionsOf } from '../../../src/plugin/command.ts';
 import { commands } from '../../../src/plugin/commands.ts';
 import { runPlugin } from '../../../src/plugin/run.ts';
 import { readConfig } from '../../../src/process/config.ts';
@@ -30,7 +31,7 @@ test.each(plugin)(
       option,
       { ...form, does: expect.any(String) },
     ]);
-    expect(today?.options ?? {}).toMatchObject(Object.fromEntries(withAnyHelp));
+    expect(today && optionsOf(today)).toMatchObject(Object.fromEntries(withAnyHelp));
     const ofAll = ['-n', 'a', '--namespace=a', '--context=b', '--kubeconfig=c', '-h', '--help'];
     expect(await runPlugin([name, ...ofAll], () => undefined)).toBe(0);
   },

@@ -35,6 +35,7 @@ class Namespace extends Kubectl {
       options,
       warn: () => undefined,
       say: (text) => (this.said += text),
+      print: (text) => (this.said += text),
     });
   }
 }

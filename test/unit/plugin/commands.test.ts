@@ -55,6 +55,7 @@ async function said(name: string, words: readonly string[], shop: Shop = {}): Pr
     options: {},
     warn: (text: string) => texts.push(text),
     say: (text: string) => texts.push(text),
+    print: (text: string) => texts.push(text),
   };
   await commands[name]?.run(call);
   return texts.join('');

@@ -58,6 +58,7 @@ class WithOperator extends Kubectl {
       options,
       warn: (text) => this.warnings.push(text),
       say: (text) => this.texts.push(text),
+      print: (text) => this.texts.push(text),
     });
   }
 }

@@ -34,6 +34,7 @@ async function shown(backup: object, recorder?: readonly string[]): Promise<read
     options: { tail: '100' },
     warn: () => undefined,
     say: (text) => said.push(text.trimEnd()),
+    print: (text) => said.push(text.trimEnd()),
   });
   return said;
 }

@@ -45,7 +45,7 @@ class Scripted extends Kubectl {
     expect(Object.keys(commands[name]?.options ?? {})).toEqual(expect.arrayContaining(flags));
     const options = Object.fromEntries(flags.map((flag) => [flag, true]));
     const say = (text: string) => this.texts.push(text);
-    return commands[name]?.run({ kubectl: this, args: words, options, say, warn: say, ask });
+    return commands[name]?.run({ kubectl: this, args: words, options, say, print: say, warn: say, ask });
   }
 }
 

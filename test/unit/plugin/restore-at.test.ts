@@ -114,6 +114,7 @@ class Namespace extends Kubectl {
       options,
       warn: () => undefined,
       say: (text) => this.said.push(text),
+      print: (text) => this.said.push(text),
     });
   }
 }

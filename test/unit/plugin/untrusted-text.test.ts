@@ -35,7 +35,7 @@ async function run(line: string, options: Invocation['options'] = {}, more: Part
   const texts: string[] = [];
   const say = (text: string) => void texts.push(text);
   try {
-    await commands[name]?.run({ kubectl, args: words, options, say, warn: say });
+    await commands[name]?.run({ kubectl, args: words, options, say, print: say, warn: say });
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     texts.push(error.message);

@@ -81,7 +81,7 @@ test('the keys of Kubernetes show by resource, and the largest resource by names
 test.each([
   ['--file=a --depth=0', /--depth/],
   ['--file=a --depth=9', /--depth/],
-  ['--file=a -o yaml', /--output/],
+  ['--file=a -o wide', /--output/],
   ['--file=a shop', /Choose one/],
   ['--file=LICENSE --html=./LICENSE', /overwrite/],
   ['--file=missing.db', /missing.db: no such file or directory\.$/],
