@@ -12,6 +12,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { taskVariable, volumeFolder, type CheckStoreTask } from '../../../src/agent/protocol/task.ts';
+import { fields } from '../../../src/crd/gen/fields.ts';
+import { ourPlurals, type OurPlural } from '../../../src/crd/installed.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { linesToCommit, modesToCommit } from '../../support/documents/rollback.ts';
@@ -56,6 +58,22 @@ test('its check at the start misses no field', async () => {
   const file = join(sources, 'crds.json');
   await writeFile(file, JSON.stringify((await env.api.get(crdsPath)).object));
   expect(await runInRelease(startCheckScript, file)).toEqual([]);
+});
+
+const fieldsScript = `
+  import { fields } from './src/crd/gen/fields.ts';
+  console.log(JSON.stringify(fields));`;
+
+test('the rollback guide names each field and value of a spec that it does not know', async () => {
+  const known = (await runInRelease(fieldsScript, null)) as Record<OurPlural, readonly string[]>;
+  const added = ourPlurals.flatMap((plural) =>
+    fields[plural].filter((path) => path.startsWith('spec.') && !known[plural].includes(path)),
+  );
+  const outermost = added.filter((path) => !added.some((parent) => path.startsWith(`${parent}.`)));
+  const [, step = ''] =
+    /Remove the fields that .* does not know([^]*?)^\*\*\d/m.exec(await readFile('docs/upgrade.md', 'utf8')) ?? [];
+  expect(outermost).not.toEqual([]);
+  expect(outermost.filter((path) => !step.includes(`\`${path.slice('spec.'.length)}\``))).toEqual([]);
 });
 
 const hashScript = `
