@@ -42,7 +42,7 @@ export const operatorAlerts: readonly Alert[] = [
       'The operator goes by the API server. If that is wrong, so are the times of snapshots and maintenance windows. Old snapshots can stay longer.',
     diagnosis:
       '`etcd_operator_clock_skew_seconds` names the replica. It is positive if its clock is ahead. `etcd_operator_api_server_clock_spread_seconds` is above 0 if the API servers differ among themselves.',
-    mitigation: 'Repair the time synchronization of the node. See [wrong clocks](production.md#wrong-clocks).',
+    mitigation: 'Repair the time synchronization of the node. See [wrong clocks](troubleshooting.md#wrong-clocks).',
   },
   {
     name: 'EtcdOperatorBehind',

@@ -1,5 +1,5 @@
 // Gives each Pod beside the members its settings. The caller says what the work needs: containers, volumes, and the
-// place of a member if the Pod must have that. docs/agents.md has the table of what comes from where. Pure.
+// place of a member if the Pod must have that. docs/backup-reference.md says what comes from where. Pure.
 import type { V1Container, V1PodSpec, V1Toleration } from '@kubernetes/client-node';
 import { originVariables } from '../../agent/protocol/pod-origin.ts';
 import { agentContainer, taskVariable } from '../../agent/protocol/task.ts';
