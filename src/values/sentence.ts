@@ -32,6 +32,16 @@ export function quoteIfUnusual(name: string): string {
   return `"${name.replaceAll(/[\p{C}\p{Zl}\p{Zp}"\\`]/gu, escapeSequence)}"`;
 }
 
+/** The reverse of `quoteIfUnusual`. */
+export const unquote = (text: string): string =>
+  /^".*"$/s.test(text)
+    ? text
+        .slice(1, -1)
+        .replaceAll(/\\u\{(10[\da-f]{4}|[\da-f]{1,5})\}/g, (_, code: string) =>
+          String.fromCodePoint(Number.parseInt(code, 16)),
+        )
+    : text;
+
 /** Shortens a text to at most `length` characters, with an ellipsis if it was cut. */
 export const truncate = (text: string, length: number): string =>
   text.length <= length ? text : truncateAt(text, length - 1);

@@ -1,6 +1,7 @@
 // Shows what fills a database: that of a cluster through an EtcdOperation, or a local file without Kubernetes.
+import { existsSync, statSync } from 'node:fs';
 import { stat, writeFile } from 'node:fs/promises';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
 import { maxUsageDepth } from '../../crd/helpers/usage.ts';
 import type { UsageScope } from '../../crd/schema/usage.ts';
@@ -10,8 +11,9 @@ import { withFullStop } from '../../values/sentence.ts';
 import { clusterDisplayKey, namedOrOnlyCluster, type Command, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
 import { show } from '../output.ts';
+import { usageData } from '../usage/data.ts';
 import { usageScreen } from '../usage/screen.ts';
-import { verdictOf, type UsageResult } from '../usage/verdict.ts';
+import type { UsageResult } from '../usage/verdict.ts';
 import { timeoutOption } from '../wait.ts';
 import { resultWithNames, runOperation } from './follow.ts';
 
@@ -38,7 +40,7 @@ export const usageCommand: Command = {
     const scope = parseScope(call);
     await checkOptions(call);
     const result = await (file === undefined ? analyzeCluster(call, scope) : analyzeFile(call, String(file), scope));
-    show(call, { verdict: verdictOf(result), ...result.report }, () => usageScreen(result, scope));
+    show(call, usageData(result), () => usageScreen(result, scope));
     if (html === undefined) return;
     const { usagePage } = await import('../usage/page.ts');
     await writeFile(String(html), usagePage(result)).catch(failWith('write', String(html)));
@@ -88,11 +90,12 @@ async function analyzeCluster(call: Invocation, usage: UsageScope): Promise<Usag
 }
 
 /** Rethrows why no cluster was found, with a hint if its name is that of a file. A cluster can have such a name too. */
-async function suggestFileOption({ args: [name = ''] }: Invocation, cause: unknown): Promise<never> {
-  // Mostly there is no such file.
-  const stats = await stat(name).catch(() => undefined);
-  if (stats === undefined || stats.isDirectory()) throw cause;
-  const hint = `To analyze the file ${name}, put --file before its name.`;
+async function suggestFileOption({ args: [name = ''], options }: Invocation, cause: unknown): Promise<never> {
+  // `folder/file` has been read as NAMESPACE/NAME.
+  const paths = [name, join(String(options['namespace'] ?? ''), name)];
+  const path = paths.find((each) => existsSync(each) && !statSync(each).isDirectory());
+  if (path === undefined) throw cause;
+  const hint = `To analyze the file ${path}, put --file before its name.`;
   throw new CliError(cause instanceof CliError ? [...cause.message.split('\n'), hint] : hint, { cause });
 }
 

@@ -1,7 +1,10 @@
 // `usage`: the verdict, the screen, and mistakes in the options.
 import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
+import { printableKeyName } from '../../../src/agent/keys/outcome.ts';
 import { buildUsageReport } from '../../../src/agent/usage/report.ts';
 import { runPlugin } from '../../../src/plugin/run.ts';
+import { usageData } from '../../../src/plugin/usage/data.ts';
 import { usagePage } from '../../../src/plugin/usage/page.ts';
 import { usageScreen } from '../../../src/plugin/usage/screen.ts';
 import { verdictOf } from '../../../src/plugin/usage/verdict.ts';
@@ -47,6 +50,19 @@ test.each(['/registry/', '/kubernetes.io/', '/openshift.io/'])(
       expect(verdictOf({ ...result, report }).action).toContain('`kubectl delete`');
   },
 );
+
+test('the data for a script has each name as it is, and marks one that is no UTF-8', () => {
+  const rowOf = (key: Buffer) => {
+    const report = { ...tenantsResult.report, largestKeys: [{ name: printableKeyName(key), amount: 1 }] };
+    return Object(usageData({ title: 'file', report })).largestKeys[0];
+  };
+  const names = fc.oneof(fc.string({ unit: 'binary' }), fc.string(), fc.constantFrom('a\0b', '"\\x41\\u{41}"'));
+  fc.assert(
+    fc.property(names, (name) => void expect(rowOf(Buffer.from(name))).toEqual({ name, amount: 1 })),
+    { seed: 1 },
+  );
+  expect(rowOf(Buffer.from([0x61, 0xff]))).toEqual({ name: 'a\\xff', isBinary: true, amount: 1 });
+});
 
 test('the verdict says that a prefix matches nothing, and gives it no share', async () => {
   let said = '';
