@@ -1,8 +1,14 @@
 // `kubectl etcdc pause` and `resume`.
-import { annotations } from '../../crd/labels.ts';
+import { annotations, isPausedByAnnotation } from '../../crd/labels.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import { clusterDisplayKey, clusterResource, pluginCommandFor, type Command, type Invocation } from '../command.ts';
-import { nameArgument } from '../kubectl.ts';
+import {
+  clusterDisplayKey,
+  clusterResource,
+  getNamedCluster,
+  pluginCommandFor,
+  type Command,
+  type Invocation,
+} from '../command.ts';
 
 export const pauseCommand: Command = {
   kind: 'other',
@@ -12,7 +18,8 @@ export const pauseCommand: Command = {
   examples: [{ does: 'Keep the operator away while you work by hand', line: 'pause shop' }],
   argCount: [1, 1],
   async run(call) {
-    const cluster = await annotate(call, `${annotations.paused}=true`);
+    const cluster = await getNamedCluster(call);
+    await annotate(call, cluster, `${annotations.paused}=true`);
     call.say(
       `${clusterDisplayKey(cluster)} is paused. The operator repairs nothing until you run: ${pluginCommandFor(cluster, 'resume')}\n`,
     );
@@ -27,13 +34,15 @@ export const resumeCommand: Command = {
   examples: [{ does: 'Let the operator work on shop again', line: 'resume shop' }],
   argCount: [1, 1],
   async run(call) {
-    const cluster = await annotate(call, `${annotations.paused}-`);
-    if (!cluster.spec.paused) return call.say(`${clusterDisplayKey(cluster)} is no longer paused.\n`);
+    const cluster = await getNamedCluster(call);
+    const hadAnnotation = isPausedByAnnotation(cluster);
+    if (hadAnnotation) await annotate(call, cluster, `${annotations.paused}-`);
+    const state = hadAnnotation ? 'is no longer paused.' : 'is not paused. Nothing has changed.';
+    if (!cluster.spec.paused) return call.say(`${clusterDisplayKey(cluster)} ${state}\n`);
     call.say(`${clusterDisplayKey(cluster)} is still paused by its spec. Set spec.paused to false.\n`);
     return 1;
   },
 };
 
-/** Runs `kubectl annotate` on the named EtcdCluster, and returns the updated object. */
-const annotate = ({ kubectl, args: [name = ''] }: Invocation, annotation: string): Promise<EtcdCluster> =>
-  kubectl.json(['annotate', '--overwrite', clusterResource, nameArgument(name), annotation]);
+const annotate = ({ kubectl }: Invocation, { metadata }: EtcdCluster, annotation: string): Promise<string> =>
+  kubectl.read(['annotate', '--overwrite', clusterResource, metadata?.name ?? '', annotation]);

@@ -79,6 +79,12 @@ test('switch first names the clients that it cuts off', async () => {
   expect(await said('switch', ['shop'], { spec: { standby: {} }, status: { conditions } })).toMatch(/^Milvus/);
 });
 
+test('resume says whether the cluster was paused', async () => {
+  expect(await said('resume', ['shop'])).toBe('prod/shop is not paused. Nothing has changed.\n');
+  const annotations = { 'etcdoperator.dev/paused': 'true' };
+  expect(await said('resume', ['shop'], { annotations })).toBe('prod/shop is no longer paused.\n');
+});
+
 describe('a paused cluster', () => {
   const begins = 'prod/shop is paused. The operator begins only after: kubectl etcdc resume shop -n prod\n';
   const byAnnotation = { annotations: { 'etcdoperator.dev/paused': 'true' } };
