@@ -8,6 +8,7 @@ import { readInventory } from '../backups/read-inventory.ts';
 import { resolveBackupCluster, storeOptions } from '../backups/saved-cluster.ts';
 import { nothingStoredError } from '../backups/stored-restore.ts';
 import { pluginCommandFor, type Command } from '../command.ts';
+import { show } from '../output.ts';
 
 export const backupsCommand: Command = {
   kind: 'reads',
@@ -24,24 +25,31 @@ export const backupsCommand: Command = {
     const cluster = await resolveBackupCluster(call);
     const inventory = await readInventory(call, cluster);
     if (inventory.length === 0) throw nothingStoredError(cluster);
-    const restore = pluginCommandFor(cluster, 'restore');
-    const isLost = cluster.metadata?.resourceVersion === undefined;
-    const at = inventory.some(({ windows }) => windows.length > 0) ? 'add --at TIME, or ' : '';
-    call.say(
-      printableLines([
-        ...inventory.flatMap((each) => clusterBackupLines(each, cluster)),
-        `To restore the newest state of one: ${restore} ${isLost ? '-f FILE' : 'NEW'} --cluster-id ID`,
-        `For an earlier state, ${at}write --snapshot MANIFEST instead of --cluster-id.`,
-        ...(isLost ? [] : ['NEW names a new cluster. To replace the data of this one, write --in-place instead.']),
-      ]),
+    const items = inventory.map((each) => ({ ...each, isCurrent: each.clusterID === cluster.status?.clusterID }));
+    show(call, { items }, () =>
+      printableLines([...items.flatMap(clusterBackupLines), ...restoreAdvice(cluster, items)]),
     );
   },
 };
 
-function clusterBackupLines(
-  { clusterID, revision, windows, snapshots }: ClusterInventory,
-  { status }: EtcdCluster,
-): readonly string[] {
+/** How to restore. The command discards no data, because people copy it. */
+function restoreAdvice(cluster: EtcdCluster, inventory: readonly ClusterInventory[]): readonly string[] {
+  const isLost = cluster.metadata?.resourceVersion === undefined;
+  const at = inventory.some(({ windows }) => windows.length > 0) ? 'add --at TIME, or ' : '';
+  return [
+    `To restore the newest state of one: ${pluginCommandFor(cluster, 'restore')} ${isLost ? '-f FILE' : 'NEW'} --cluster-id ID`,
+    `For an earlier state, ${at}write --snapshot MANIFEST instead of --cluster-id.`,
+    ...(isLost ? [] : ['NEW names a new cluster. To replace the data of this one, write --in-place instead.']),
+  ];
+}
+
+function clusterBackupLines({
+  clusterID,
+  revision,
+  windows,
+  snapshots,
+  isCurrent,
+}: ClusterInventory & { readonly isCurrent: boolean }): readonly string[] {
   const rows = snapshots.map((each) => [
     each.time,
     each.completionTime,
@@ -52,7 +60,7 @@ function clusterBackupLines(
     each.manifest,
   ]);
   return [
-    `Cluster ID ${clusterID}${clusterID === status?.clusterID ? ' (the current one)' : ''}, up to revision ${revision}`,
+    `Cluster ID ${clusterID}${isCurrent ? ' (the current one)' : ''}, up to revision ${revision}`,
     ...indented([
       ...windows.map(({ from, until }) => `Recovery window: ${from} to ${until}`),
       ...(rows.length === 0
