@@ -9,6 +9,15 @@ import type { EtcdUser } from './schema/etcduser.ts';
 export const group = 'etcdoperator.dev';
 export const apiVersion = `${group}/v1alpha1`;
 
+/** The short name of each kind for kubectl. */
+export const shortNames = {
+  EtcdCluster: 'etcdc',
+  EtcdOperation: 'etcdop',
+  EtcdSnapshot: 'etcdsnap',
+  EtcdSnapshotSchedule: 'etcdsched',
+  EtcdUser: 'etcduser',
+} as const;
+
 export const etcdClusters: Kind<EtcdCluster> = {
   apiVersion,
   kind: 'EtcdCluster',

@@ -1,10 +1,11 @@
-// Who can do what in a cluster, as a table. By the spec, the EtcdUsers and the grants of the cluster: the plugin does
-// not ask etcd. Pure.
-import { resolveUserAccess, clusterOfUser, accountUIDOf } from '../crd/helpers/access.ts';
+// Who can do what in a cluster, as a table and as data. By the spec, the EtcdUsers and the grants of the cluster: the
+// plugin does not ask etcd. Pure.
+import { resolveUserAccess, clusterOfUser, accountUIDOf, type UserPermission } from '../crd/helpers/access.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../crd/schema/etcduser.ts';
 import { grantsConfigMapName, type Grant } from '../crd/helpers/grants.ts';
 import type { Reason } from '../crd/reasons.ts';
+import { joinKey, splitKey } from '../values/object-key.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { quoteIfUnusual } from '../values/sentence.ts';
 import { indented, formatTable } from '../values/table.ts';
@@ -26,35 +27,77 @@ interface AccessRow {
   readonly user: string;
   readonly from: string;
   readonly login: string;
-  readonly keys: readonly string[];
+  /** A text stands for access that has no permissions to show. */
+  readonly keys: readonly (UserPermission | string)[];
   readonly state: string;
   readonly why?: string | undefined;
 }
 
+/** The `namespace/name` of an EtcdUser's cluster. */
+export function clusterKeyOf(user: EtcdUser): string {
+  const { namespace, name } = clusterOfUser(user);
+  return joinKey(namespace, name);
+}
+
+const accessRows = (cluster: EtcdCluster, seen: VisibleUsers): readonly AccessRow[] => [
+  ...specUserRows(cluster),
+  ...seen.users.map((user) => etcdUserRow(user, cluster)),
+  ...(seen.grants ?? []).flatMap((grant) => grantOnlyRows(grant, cluster, seen)),
+];
+
+/** One item of `users --output`. */
+export const accessData = (cluster: EtcdCluster, seen: VisibleUsers): object => ({
+  namespace: cluster.metadata?.namespace,
+  name: cluster.metadata?.name,
+  authEnabled: cluster.status?.auth?.enabled === true,
+  notEnforced: bypassWarnings(cluster),
+  users: accessRows(cluster, seen).map(rowData),
+  delegations: cluster.spec.auth?.delegations ?? [],
+  notShown: notShownRemarks(cluster, seen),
+});
+
+/** The items of `users --output` for a reader who cannot see the clusters. */
+export const ownUsersData = (users: readonly EtcdUser[]): readonly object[] =>
+  Map.groupBy(users, clusterKeyOf)
+    .entries()
+    .map(([key, own]) => ({ ...splitKey(key), users: own.map(ownUserRow).map(rowData), notShown: [otherUsersRemark] }))
+    .toArray();
+
+/** `permissions` is absent where the plugin does not know them, so that a script cannot take that for none. */
+function rowData({ user, from, login, keys, state, why }: AccessRow): object {
+  const isKnown = keys.every((each) => typeof each !== 'string' || each === rootAccessLabel);
+  const permissions = isKnown ? keys.filter((each) => typeof each !== 'string') : undefined;
+  const status = state === '-' ? {} : { state, message: why };
+  return { name: user, from, login, isRoot: keys.includes(rootAccessLabel), permissions, ...status };
+}
+
 export function accessScreen(cluster: EtcdCluster, seen: VisibleUsers): string {
-  const rows = [
-    ...specUserRows(cluster),
-    ...seen.users.map((user) => etcdUserRow(user, cluster)),
-    ...(seen.grants ?? []).flatMap((grant) => grantOnlyRows(grant, cluster, seen)),
-  ];
   const parts = [
     [headline(cluster)],
-    bypassLines(cluster),
-    accessTable(rows),
+    section(
+      'NOT ENFORCED',
+      bypassWarnings(cluster).map(({ message, action = '' }) => `${message} ${action}`.trimEnd()),
+    ),
+    accessTable(accessRows(cluster, seen)),
     delegationTable(cluster),
-    notShownLines(cluster, seen),
+    section('NOT SHOWN', notShownRemarks(cluster, seen)),
   ];
   return printableParagraphs(parts);
 }
 
 /** The table of EtcdUsers, for a reader who cannot see the cluster. */
 export const ownUsersScreen = (users: readonly EtcdUser[]): string =>
-  printableParagraphs([
-    accessTable(
-      users.map((user) => ({ ...etcdUserRow(user), why: userNotReadyMessage(user) ?? delegatedKeysOf(user) })),
-    ),
-    ['NOT SHOWN', '  The other users of these clusters: you can read no EtcdCluster here.'],
-  ]);
+  printableParagraphs([accessTable(users.map(ownUserRow)), section('NOT SHOWN', [otherUsersRemark])]);
+
+const ownUserRow = (user: EtcdUser): AccessRow => ({
+  ...etcdUserRow(user),
+  why: userNotReadyMessage(user) ?? delegatedKeysOf(user),
+});
+
+const otherUsersRemark = 'The other users of these clusters: you can read no EtcdCluster here.';
+
+const section = (heading: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : [heading, ...indented(lines)];
 
 function headline(cluster: EtcdCluster): string {
   const { spec, status } = cluster;
@@ -73,23 +116,19 @@ const bypassReasons: readonly string[] = [
   'RevocationPending',
 ] satisfies readonly Reason[];
 
-/** The section NOT ENFORCED: warnings that users can do more than their permissions say. */
-function bypassLines({ status }: EtcdCluster): readonly string[] {
-  const found = (status?.plan?.also ?? []).filter(({ reason }) => bypassReasons.includes(reason));
-  const lines = found.map(({ message, action = '' }) => `${message} ${action}`.trimEnd());
-  return lines.length === 0 ? [] : ['NOT ENFORCED', ...indented(lines)];
-}
+const bypassWarnings = ({ status }: EtcdCluster) =>
+  (status?.plan?.also ?? []).filter(({ reason }) => bypassReasons.includes(reason));
 
 function accessTable(rows: readonly AccessRow[]): readonly string[] {
   if (rows.length === 0) return [];
-  const lines = rows.flatMap(({ user, from, login, keys: [first = 'none', ...more], state, why }) =>
-    [[quoteIfUnusual(user), from, login, state, first], ...more.map((keys) => ['', '', '', '', keys])].map(
-      (cells, i) => ({
-        cells,
-        why: i === more.length ? why : undefined,
-      }),
-    ),
-  );
+  const lines = rows.flatMap(({ user, from, login, keys, state, why }) => {
+    const [first = 'none', ...more] = new Set(
+      keys.map((each) => (typeof each === 'string' ? each : formatPermission(each))),
+    );
+    return [[quoteIfUnusual(user), from, login, state, first], ...more.map((text) => ['', '', '', '', text])].map(
+      (cells, i) => ({ cells, why: i === more.length ? why : undefined }),
+    );
+  });
   const [heading = '', ...texts] = formatTable([
     ['USER', 'FROM', 'LOGIN', 'STATE', 'KEYS'],
     ...lines.map(({ cells }) => cells),
@@ -109,10 +148,8 @@ function specUserRows(cluster: EtcdCluster): readonly AccessRow[] {
       ...(certificate && hasCertificates ? ['Certificate'] : []),
       ...(password === undefined ? [] : ['Password']),
     ].join() || 'none';
-  const keysIn = (name: string): readonly string[] =>
-    name === 'root'
-      ? [rootAccessLabel]
-      : (auth.roles?.find((role) => role.name === name)?.permissions ?? []).map(formatPermission);
+  const keysIn = (name: string): AccessRow['keys'] =>
+    name === 'root' ? [rootAccessLabel] : (auth.roles?.find((role) => role.name === name)?.permissions ?? []);
   const own = { from: 'the operator', keys: [rootAccessLabel], state: '-' };
   return [
     { ...own, user: 'root', login: loginOf(true, auth.rootPasswordSecret) },
@@ -121,7 +158,7 @@ function specUserRows(cluster: EtcdCluster): readonly AccessRow[] {
       user: name,
       from: 'auth.users',
       login: loginOf(certificate || name === 'client', passwordSecret),
-      keys: [...new Set(roles.flatMap(keysIn))],
+      keys: roles.flatMap(keysIn),
       state: '-',
     })),
   ];
@@ -133,7 +170,7 @@ function etcdUserRow(user: EtcdUser, cluster?: EtcdCluster): AccessRow {
   const access = resolveUserAccess(user, cluster);
   const why = userNotReadyMessage(user);
   const at = cluster === undefined ? ` at ${clusterOfUser(user).namespace}/${user.spec.cluster.name}` : '';
-  const keys = cluster === undefined ? requestedKeys(user) : access.permissions.map(formatPermission);
+  const keys = cluster === undefined ? requestedKeys(user) : access.permissions;
   return {
     user: username ?? access.user,
     from: `EtcdUser ${namespace}/${name}${at}`,
@@ -147,8 +184,7 @@ function etcdUserRow(user: EtcdUser, cluster?: EtcdCluster): AccessRow {
 const readyStateOf = ({ metadata, status }: EtcdUser) =>
   status?.observedGeneration === metadata?.generation ? 'ready' : 'changing';
 
-const requestedKeys = ({ spec }: EtcdUser): readonly string[] =>
-  spec.permissions?.map(formatPermission) ?? ['ReadWrite all delegated keys'];
+const requestedKeys = ({ spec }: EtcdUser): AccessRow['keys'] => spec.permissions ?? ['ReadWrite all delegated keys'];
 
 /**
  * The users table's row for an EtcdUser that the cluster's grants ConfigMap records, but that is deleted or hidden from
@@ -182,16 +218,13 @@ const unlistedUsersByScope = {
   nowhere: ['The EtcdUsers: you cannot list them.'],
 };
 
-/** The section NOT SHOWN: which users the users table can lack. */
-const notShownLines = (cluster: EtcdCluster, { scope, grants }: VisibleUsers): readonly string[] => [
-  'NOT SHOWN',
-  ...indented([
-    ...unlistedUsersByScope[scope],
-    ...(grants === undefined
-      ? [
-          `Users whose EtcdUser has gone: you cannot read the ConfigMap ${grantsConfigMapName(cluster.metadata?.name ?? '')}.`,
-        ]
-      : []),
-    'Users, roles and permissions that were made by hand. As root, `etcdctl user list` has all users.',
-  ]),
+/** Which users the table can lack. */
+const notShownRemarks = (cluster: EtcdCluster, { scope, grants }: VisibleUsers): readonly string[] => [
+  ...unlistedUsersByScope[scope],
+  ...(grants === undefined
+    ? [
+        `Users whose EtcdUser has gone: you cannot read the ConfigMap ${grantsConfigMapName(cluster.metadata?.name ?? '')}.`,
+      ]
+    : []),
+  'Users, roles and permissions that were made by hand. As root, `etcdctl user list` has all users.',
 ];

@@ -5,9 +5,10 @@ import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdUsers, group, apiVersion } from '../crd/kinds.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
 import type { KubeObject } from '../kube/objects.ts';
-import { formatShortList } from '../values/sentence.ts';
+import { formatShortList, quoteIfUnusual } from '../values/sentence.ts';
 import type { Consequence } from './consequences.ts';
-import { CliError, Kubectl, nameArgument } from './kubectl.ts';
+import { CliError, Kubectl } from './kubectl.ts';
+import { nameOf } from './names.ts';
 import { optionsOfKind } from './output.ts';
 
 /** The headings of the help, in their order. */
@@ -67,16 +68,27 @@ export const clusterResource = `${etcdClusters.plural}.${group}`;
 export const userResource = `${etcdUsers.plural}.${group}`;
 
 /** Gets the cluster that the first argument names. */
-export async function getNamedCluster({ kubectl, args: [word = ''] }: Invocation): Promise<EtcdCluster> {
-  const name = nameArgument(word);
+export async function getNamedCluster(call: Invocation): Promise<EtcdCluster> {
+  const {
+    kubectl,
+    args: [word = ''],
+  } = call;
+  const name = nameOf(word, etcdClusters);
   const found = await kubectl.read(['get', clusterResource, name, '--ignore-not-found', '--output=json']);
   if (found !== '') return JSON.parse(found);
   const isUser = (await kubectl.tryRead(['get', userResource, '--output=name', '--', name])) !== undefined;
   throw new CliError(
     isUser
       ? `${name} is an EtcdUser, and no EtcdCluster. Run \`kubectl etcdc connect ${name}\`, or \`kubectl etcdc users\` without a name.`
-      : `There is no EtcdCluster ${name} in this namespace. To list all, run \`kubectl etcdc status -A\`. If it is lost, \`kubectl etcdc backups -f MANIFEST\` finds its backups.`,
+      : `There is no EtcdCluster ${name} in ${await describeNamespace(call)}. To list all, run \`kubectl etcdc status -A\`. If it is lost, \`kubectl etcdc backups -f MANIFEST\` finds its backups.`,
   );
+}
+
+/** `the namespace prod`, for a message. Without -n and a kubeconfig, as in a Pod, `this namespace`. */
+export async function describeNamespace({ kubectl, options }: Invocation): Promise<string> {
+  const ofContext = ['config', 'view', '--minify', '--output=jsonpath={.contexts[0].context.namespace}'];
+  const found = options['namespace']?.toString() || (await kubectl.tryRead(ofContext));
+  return found === undefined ? 'this namespace' : `the namespace ${quoteIfUnusual(found || 'default')}`;
 }
 
 /** Gets the named cluster, or without an argument the only cluster of the namespace. */
@@ -85,7 +97,9 @@ export async function namedOrOnlyCluster(call: Invocation): Promise<EtcdCluster>
   const { items } = await call.kubectl.json<{ items: readonly EtcdCluster[] }>(['get', clusterResource]);
   const [only, other] = items;
   if (only === undefined)
-    throw new CliError('There is no EtcdCluster in this namespace. To list all, run `kubectl etcdc status -A`.');
+    throw new CliError(
+      `There is no EtcdCluster in ${await describeNamespace(call)}. To list all, run \`kubectl etcdc status -A\`.`,
+    );
   if (other === undefined) return only;
   const names = formatShortList(items.map(({ metadata }) => metadata?.name ?? ''));
   throw new CliError(`Add the name of a cluster. This namespace has ${names}.`);
@@ -151,6 +165,7 @@ export const kubectlOptions: Readonly<Record<string, CommandOption>> = {
   context: { type: 'string', does: 'the context of the kubeconfig. Default: as kubectl' },
   kubeconfig: { type: 'string', does: 'the path of the kubeconfig. Default: as kubectl' },
   as: { type: 'string', does: 'the user or ServiceAccount of Kubernetes to act as. Default: you' },
+  'request-timeout': { type: 'string', does: 'how long one request to Kubernetes can take, such as 30s' },
 };
 
 /** All options of a command, except those for kubectl. */

@@ -27,6 +27,7 @@ import { statusCommand } from './commands/status.ts';
 import { snapshotCommand } from './commands/tasks.ts';
 import { usageCommand } from './commands/usage.ts';
 import { usersCommand } from './commands/users.ts';
+import { versionCommand } from './commands/version.ts';
 import { readOperatorHeartbeats } from './operator.ts';
 import { isDryRun } from './output.ts';
 import { operatorAbsentMessage } from './status-screen.ts';
@@ -81,4 +82,5 @@ export const commands: Readonly<Partial<Record<string, Command>>> = {
   'move-in': moveInCommand,
   switch: withOperatorCheck(switchCommand),
   report: reportCommand,
+  version: versionCommand,
 };

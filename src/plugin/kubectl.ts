@@ -47,6 +47,8 @@ interface ReadOptions {
   readonly quiet?: true;
   /** Before an unknown field, kubectl prints the whole object as JSON. The user does not see that. */
   readonly withoutObjects?: true;
+  /** Ends kubectl, and rejects with an AbortError. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Runs kubectl as a child process, with the options that choose the context and the namespace. */
@@ -59,8 +61,12 @@ export class Kubectl {
   }
 
   /** Runs kubectl, and resolves to its output. Rejects with KubectlError. */
-  async read(args: readonly string[], { input, quiet, withoutObjects }: ReadOptions = {}): Promise<string> {
-    const child = this.#start(args, [input === undefined ? 'inherit' : 'pipe', 'pipe', quiet ? 'ignore' : 'pipe']);
+  async read(args: readonly string[], { input, quiet, withoutObjects, signal }: ReadOptions = {}): Promise<string> {
+    const child = this.#start(
+      args,
+      [input === undefined ? 'inherit' : 'pipe', 'pipe', quiet ? 'ignore' : 'pipe'],
+      signal,
+    );
     child.stdin?.end(input);
     const [output, code] = await Promise.all([
       child.stdout === null ? '' : text(child.stdout),
@@ -71,8 +77,8 @@ export class Kubectl {
   }
 
   /** Like `read`, but silent and undefined if kubectl fails, mostly for lack of a permission. */
-  tryRead(args: readonly string[]): Promise<string | undefined> {
-    return this.read(args, { quiet: true }).catch((error: unknown) => {
+  tryRead(args: readonly string[], options?: ReadOptions): Promise<string | undefined> {
+    return this.read(args, { ...options, quiet: true }).catch((error: unknown) => {
       if (error instanceof KubectlError) return undefined;
       throw error;
     });
@@ -102,8 +108,8 @@ export class Kubectl {
     return waitForExit(this.#start(args, ['inherit', 'inherit', 'inherit']));
   }
 
-  #start(args: readonly string[], stdio: ('inherit' | 'pipe' | 'ignore')[]): ChildProcess {
-    return spawn('kubectl', [...this.#globalFlags, ...args], { stdio });
+  #start(args: readonly string[], stdio: ('inherit' | 'pipe' | 'ignore')[], signal?: AbortSignal): ChildProcess {
+    return spawn('kubectl', [...this.#globalFlags, ...args], { stdio, signal });
   }
 }
 
@@ -147,6 +153,7 @@ const stderrDrainMs = 1_000;
 async function waitForExit(child: ChildProcess, relayErrors = relayStderr): Promise<number> {
   const relayed = child.stderr && relayErrors(child.stderr);
   const [code]: (number | null)[] = await once(child, 'exit').catch((error: unknown) => {
+    if (error instanceof Error && error.name === 'AbortError') throw error;
     throw new CliError('kubectl does not start. Install kubectl, and put it in the PATH.', { cause: error });
   });
   await Promise.race([relayed, delay(stderrDrainMs, undefined, { ref: false })]);

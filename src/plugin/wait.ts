@@ -3,13 +3,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { stallOf } from '../crd/health.ts';
 import type { Condition, EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import type { EtcdOperationStatus } from '../crd/schema/etcdoperation.ts';
-import type { ProgressStatus } from '../crd/schema/progress.ts';
 import type { KubeObject } from '../kube/objects.ts';
 import { exponentialDelayMs } from '../values/backoff.ts';
+import { durationMs } from '../values/duration.ts';
 import { printableLines } from '../values/printable.ts';
 import { clusterResource, pluginCommandFor, type Invocation } from './command.ts';
 import { CliError } from './kubectl.ts';
-import { formatProgressBar } from './progress-bar.ts';
+import { WaitProgress, type WorkProgress } from './wait-progress.ts';
 
 /** The option of each command that waits for the operator. */
 export const timeoutOption = {
@@ -19,35 +19,47 @@ export const timeoutOption = {
 export const waitOption = {
   wait: { type: 'boolean', does: 'show the progress until the end. Ctrl-C ends only the wait' },
   ...timeoutOption,
+  verbose: { type: 'boolean', does: 'with --wait: show each step, and not only the progress' },
 } as const;
 
-/**
- * What --wait reads from a polled object: whether the operator has finished, its message and its progress. Without a
- * message, no operator has seen it.
- */
-interface WorkState {
-  readonly hasEnded: boolean;
-  readonly message?: string | undefined;
-  readonly progress?: ProgressStatus | undefined;
-  readonly progressPercent?: number;
+/** The value of --timeout. Throws a CliError for an invalid one. A timer of Node.js lasts less than 25 days. */
+export function timeoutMsOf({ timeout }: Invocation['options']): number | undefined {
+  if (timeout === undefined) return undefined;
+  const ms = durationMs(String(timeout));
+  if (ms > 0 && ms <= durationMs('24d')) return ms;
+  throw new CliError('--timeout must be a duration such as 90s or 10m, above 0 and up to 24d.');
 }
 
-/** Polls an object until the work has ended, and resolves to the object. Prints each new message. */
+interface WorkState extends WorkProgress {
+  readonly hasEnded: boolean;
+}
+
+/**
+ * Polls an object until the work has ended, and resolves to the object. Prints the progress. Throws a CliError when
+ * --timeout has passed, also if Kubernetes does not answer.
+ */
 export async function pollUntilEnd<T extends KubeObject>(
   call: Invocation,
   resource: string,
   object: T,
   stateOf: (current: T) => WorkState,
 ): Promise<T> {
-  let printed: readonly string[] = [];
-  for (let polls = 0; ; polls += 1) {
-    await delay(exponentialDelayMs({ firstMs: 100, maxMs: 1_000 }, polls));
-    const current = await readAgain(call, resource, object);
-    const state = stateOf(current);
-    if (state.hasEnded) return current;
-    const lines = progressLines(state, polls);
-    for (const line of lines) if (!printed.includes(line)) call.say(printableLines([line]));
-    printed = lines;
+  const timeoutMs = timeoutMsOf(call.options);
+  const signal = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
+  const progress = new WaitProgress({ isVerbose: call.options['verbose'] === true });
+  let state: WorkState | undefined;
+  try {
+    for (let polls = 0; ; polls += 1) {
+      await delay(exponentialDelayMs({ firstMs: 100, maxMs: 1_000 }, polls), undefined, { signal });
+      const current = await readAgain(call, resource, object, signal);
+      state = stateOf(current);
+      if (state.hasEnded) return current;
+      for (const line of progress.newLines(state, performance.now())) call.say(printableLines([line]));
+    }
+  } catch (error) {
+    if (signal?.aborted !== true) throw error;
+    const ended = `Timed out after ${String(call.options['timeout'])}. The work goes on. ${followAdvice(resource, object)}`;
+    throw new CliError(state?.message === undefined ? ended : [ended, `Its last state: ${state.message}`]);
   }
 }
 
@@ -58,28 +70,21 @@ const maxRetries = 8;
  * Gets a Kubernetes object again with kubectl, and retries failed reads with backoff. Throws a CliError if it was
  * deleted.
  */
-async function readAgain<T extends KubeObject>({ kubectl }: Invocation, resource: string, { metadata }: T): Promise<T> {
+async function readAgain<T extends KubeObject>(
+  { kubectl }: Invocation,
+  resource: string,
+  { metadata }: T,
+  signal: AbortSignal | undefined,
+): Promise<T> {
   const { namespace = '', name = '' } = metadata ?? {};
   const get = ['get', `--namespace=${namespace}`, resource, name, '--ignore-not-found', '--output=json'];
   for (let retries = 0; ; retries += 1) {
-    const found = await (retries < maxRetries ? kubectl.tryRead(get) : kubectl.read(get));
+    const found = await (retries < maxRetries ? kubectl.tryRead(get, { signal }) : kubectl.read(get, { signal }));
     if (found === '') throw new CliError(`${resource}/${name} was deleted.`);
     if (found !== undefined) return JSON.parse(found);
-    await delay(exponentialDelayMs({ firstMs: 250, maxMs: 8_000 }, retries));
+    await delay(exponentialDelayMs({ firstMs: 250, maxMs: 8_000 }, retries), undefined, { signal });
   }
 }
-
-/**
- * The lines that --wait prints for unfinished work: its message and progress, or after ten polls without a message,
- * that no operator has seen it.
- */
-function progressLines({ message, progress, progressPercent }: WorkState, polls: number): readonly string[] {
-  if (message === undefined) return polls < 10 ? [] : [noOperatorMessage];
-  if (progressPercent !== undefined) return [message, `${String(progressPercent)} %`];
-  return progress === undefined ? [message] : [message, formatProgressBar(progress)];
-}
-
-const noOperatorMessage = 'No operator has seen this yet. To see why, run `kubectl etcdc status`.';
 
 export const isTrue = (status: { readonly conditions?: readonly Condition[] } | undefined, type: string): boolean =>
   status?.conditions?.some((each) => each.type === type && each.status === 'True') === true;
@@ -97,6 +102,10 @@ export async function waitForTask(call: Invocation, resource: string, task: Task
   }));
   return ended.status;
 }
+
+/** The sentence with the kubectl command that watches an object. */
+export const followAdvice = (resource: string, { metadata: { namespace = '', name = '' } = {} }: KubeObject): string =>
+  `To follow it: kubectl -n ${namespace} get ${resource} ${name} -w`;
 
 /** The sentence with the kubectl command that cancels a task. */
 export const stopAdvice = (resource: string, { metadata: { namespace = '', name = '' } = {} }: KubeObject): string =>

@@ -17,6 +17,7 @@ import {
   etcdSnapshotSchedules,
   etcdUsers,
   group,
+  shortNames,
 } from '../../src/crd/kinds.ts';
 import type { OpenApiSchema } from '../../src/kube/objects.ts';
 import { monitoringFiles } from '../monitoring/files.ts';
@@ -99,7 +100,7 @@ const omitIfEmpty = (fields: object): object | undefined =>
 const kinds: readonly DocumentedKind[] = [
   {
     kind: etcdClusters.kind,
-    shortName: 'etcdc',
+    shortName: shortNames.EtcdCluster,
     schema: etcdCluster,
     name: 'The name has at most 50 lower case letters, digits and dashes, and starts with a letter.',
     internalStatus: [
@@ -118,23 +119,28 @@ const kinds: readonly DocumentedKind[] = [
   },
   {
     kind: etcdOperations.kind,
-    shortName: 'etcdop',
+    shortName: shortNames.EtcdOperation,
     schema: etcdOperation,
     name: 'The name has at most 63 characters.',
   },
   {
     kind: etcdSnapshots.kind,
-    shortName: 'etcdsnap',
+    shortName: shortNames.EtcdSnapshot,
     schema: etcdSnapshot,
     name: 'The name has at most 63 characters.',
   },
   {
     kind: etcdSnapshotSchedules.kind,
-    shortName: 'etcdsched',
+    shortName: shortNames.EtcdSnapshotSchedule,
     schema: etcdSnapshotSchedule,
     name: 'The name has at most 42 characters.',
   },
-  { kind: etcdUsers.kind, shortName: 'etcduser', schema: etcdUser, name: 'The name has at most 63 characters.' },
+  {
+    kind: etcdUsers.kind,
+    shortName: shortNames.EtcdUser,
+    schema: etcdUser,
+    name: 'The name has at most 63 characters.',
+  },
 ];
 
 export function etcdClusterCrd(): Record<string, unknown> {
@@ -143,7 +149,7 @@ export function etcdClusterCrd(): Record<string, unknown> {
     version: 'v1alpha1',
     kind: etcdClusters.kind,
     plural: etcdClusters.plural,
-    shortNames: ['etcdc'],
+    shortNames: [shortNames.EtcdCluster],
     categories: ['etcdoperator'],
     schema: etcdCluster,
     scale: {
@@ -161,7 +167,7 @@ export function etcdOperationCrd(): Record<string, unknown> {
     version: 'v1alpha1',
     kind: etcdOperations.kind,
     plural: etcdOperations.plural,
-    shortNames: ['etcdop'],
+    shortNames: [shortNames.EtcdOperation],
     categories: ['etcdoperator'],
     schema: etcdOperation,
     columns: operationColumns,
@@ -174,7 +180,7 @@ export function etcdSnapshotCrd(): Record<string, unknown> {
     version: 'v1alpha1',
     kind: etcdSnapshots.kind,
     plural: etcdSnapshots.plural,
-    shortNames: ['etcdsnap'],
+    shortNames: [shortNames.EtcdSnapshot],
     categories: ['etcdoperator'],
     schema: etcdSnapshot,
     columns: snapshotColumns,
@@ -187,7 +193,7 @@ export function etcdSnapshotScheduleCrd(): Record<string, unknown> {
     version: 'v1alpha1',
     kind: etcdSnapshotSchedules.kind,
     plural: etcdSnapshotSchedules.plural,
-    shortNames: ['etcdsched'],
+    shortNames: [shortNames.EtcdSnapshotSchedule],
     categories: ['etcdoperator'],
     schema: etcdSnapshotSchedule,
     columns: scheduleColumns,
@@ -200,7 +206,7 @@ export function etcdUserCrd(): Record<string, unknown> {
     version: 'v1alpha1',
     kind: etcdUsers.kind,
     plural: etcdUsers.plural,
-    shortNames: ['etcduser'],
+    shortNames: [shortNames.EtcdUser],
     categories: ['etcdoperator'],
     labels: { 'servicebinding.io/provisioned-service': 'true' },
     schema: etcdUser,

@@ -1,8 +1,10 @@
 // Finds the EtcdCluster whose backups a command is about: in Kubernetes, or with --filename in a manifest.
+import { etcdClusters } from '../../crd/kinds.ts';
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { clusterDisplayKey, clustersInFile, namedOrOnlyCluster, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
+import { nameOf } from '../names.ts';
 
 export const storeOptions = {
   filename: { type: 'string', short: 'f', does: 'the manifest of the cluster, which need not exist any more' },
@@ -14,7 +16,7 @@ export const storeOptions = {
 export async function resolveBackupCluster(call: Invocation): Promise<EtcdCluster> {
   const { filename } = call.options;
   if (typeof filename !== 'string') return namedOrOnlyCluster(call);
-  const [name] = call.args;
+  const [name] = call.args.slice(0, 1).map((word) => nameOf(word, etcdClusters));
   const all = await clustersInFile(call.kubectl, filename);
   const [only, other] = all.filter(({ metadata }) => name === undefined || metadata?.name === name);
   if (only !== undefined && other === undefined) return only;

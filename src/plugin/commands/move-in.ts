@@ -4,7 +4,15 @@ import { labels } from '../../crd/labels.ts';
 import { isObjectName } from '../../crd/schema/patterns.ts';
 import type { Claim, Secret, Service } from '../../kube/objects.ts';
 import { hangingIndent, printableLines } from '../../values/printable.ts';
-import { getNamedCluster, pluginCommandFor, clusterDisplayKey, yesOption, type Command } from '../command.ts';
+import {
+  describeNamespace,
+  getNamedCluster,
+  pluginCommandFor,
+  clusterDisplayKey,
+  yesOption,
+  type Command,
+  type Invocation,
+} from '../command.ts';
 import { CliError, nameArgument, type Kubectl } from '../kubectl.ts';
 import { clientKinds } from '../move-in/clients.ts';
 import {
@@ -34,7 +42,7 @@ import {
   sourceSettingsOf,
   type SourceEtcdSettings,
 } from '../move-in/settings.ts';
-import { isDryRun } from '../output.ts';
+import { isDryRun, printsData, show } from '../output.ts';
 import { waitOption } from '../wait.ts';
 import { createOperation } from './tasks.ts';
 
@@ -48,8 +56,9 @@ export const moveInCommand: Command = {
   options: {
     name: { type: 'string', does: 'the name of the new cluster. Default: that of the StatefulSet, with -new' },
   },
-  async run({ kubectl, args: [word = ''], options, say, warn }) {
-    const set = await getWorkload(kubectl, word);
+  async run(call) {
+    const { kubectl, options } = call;
+    const set = await getWorkload(call);
     const container = findEtcdContainer(set);
     if (container === undefined)
       throw new CliError(`No container of the ${workloadKindOf(set)} ${metadataNameOf(set)} looks like etcd.`);
@@ -60,14 +69,16 @@ export const moveInCommand: Command = {
     const found = { ...objects, metrics: await fetchSourceMetrics(kubectl, set, settings) };
     const manifest = buildMigrationManifest(found, settings, name);
     const comment = formatManifestRemarks(manifest, found, name);
-    say(`${comment}${formatManifestYAML(manifest)}`);
-    // In a file or a pipe, nobody sees the comment.
-    if (!process.stdout.isTTY) warn(comment);
+    show(call, manifest.object, () => `${comment}${formatManifestYAML(manifest)}`);
+    // With --output there is no comment, and in a file or a pipe nobody sees it.
+    if (printsData(call) || !process.stdout.isTTY) call.warn(comment);
   },
 };
 
 /** Reads `NAME`, `statefulset/NAME` or `deployment/NAME`. Without a kind, a StatefulSet goes first. */
-async function getWorkload(kubectl: Kubectl, word: string): Promise<StatefulSet> {
+async function getWorkload(call: Invocation): Promise<StatefulSet> {
+  const { kubectl } = call;
+  const [word = ''] = call.args;
   const [, set, deployment, name = ''] =
     /^(?:(sts|statefulsets?(?:\.apps)?)\/|(deploy|deployments?(?:\.apps)?)\/)?(.*)$/is.exec(word) ?? [];
   const args = ['--ignore-not-found', '--output=json', '--', nameArgument(name)];
@@ -76,7 +87,7 @@ async function getWorkload(kubectl: Kubectl, word: string): Promise<StatefulSet>
   const ofDeployment = set === undefined ? await kubectl.read(['get', 'deployments.apps', ...args]) : '';
   if (ofDeployment === '')
     throw new CliError(
-      `This namespace has no StatefulSet or Deployment ${word}. To list all, run \`kubectl get statefulsets,deployments -A\`.`,
+      `There is no StatefulSet or Deployment ${word} in ${await describeNamespace(call)}. To list all, run \`kubectl get statefulsets,deployments -A\`.`,
     );
   const claims = await tryList<Claim>(kubectl, 'PersistentVolumeClaim', 'persistentvolumeclaims');
   return withClaimTemplates(JSON.parse(ofDeployment), claims.items);

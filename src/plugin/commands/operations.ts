@@ -161,8 +161,9 @@ export const checkIntegrityCommand: Command = {
   },
 };
 
-/** Returns the name if the cluster has such a member. Otherwise throws a CliError. */
-function requireMember(cluster: EtcdCluster, name: string): string {
+/** Returns the name in `MEMBER` or `pod/MEMBER` if the cluster has such a member. Otherwise throws a CliError. */
+function requireMember(cluster: EtcdCluster, word: string): string {
+  const name = word.replace(/^(po|pods?)\//, '');
   const names = (cluster.status?.members ?? []).map((member) => member.name);
   if (names.includes(name)) return name;
   const others = names.length === 0 ? '' : ` It has ${formatList(names)}.`;

@@ -15,7 +15,7 @@ import {
 import { consequenceOf } from '../consequences.ts';
 import { CliError } from '../kubectl.ts';
 import { createOrPrint, isDryRun, type Manifest } from '../output.ts';
-import { taskError, waitForTask, waitOption, type Task } from '../wait.ts';
+import { followAdvice, taskError, waitForTask, waitOption, type Task } from '../wait.ts';
 
 export const snapshotCommand: Command = {
   kind: 'creates',
@@ -54,11 +54,10 @@ async function startTask(
   const task = await createOrPrint<Task>(call, manifest);
   if (task === undefined) return;
   const resource = `${plural}.${group}`;
-  const name = task.metadata?.name ?? '';
-  const { namespace } = manifest.metadata;
-  call.say(`${kind} ${name} is created. To follow it: kubectl -n ${namespace} get ${resource} ${name} -w\n`);
+  const waits = call.options['wait'] === true;
+  call.say(`${kind} ${task.metadata?.name ?? ''} is created.${waits ? '' : ` ${followAdvice(resource, task)}`}\n`);
   if (kind === etcdOperations.kind) printIfPaused(call, cluster);
-  if (call.options['wait'] !== true) return;
+  if (!waits) return;
   const status = await waitForTask(call, resource, task);
   if (status?.result !== 'Succeeded') throw taskError(resource, task, status);
   call.say(printableLines([status.message ?? '']));

@@ -1,12 +1,22 @@
 // Who can do what. It shows as much as the reader is allowed to see, and names the rest.
-import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
-import { grantsKey, grantsConfigMapName, type Grant, type Grants } from '../../crd/helpers/grants.ts';
+import { grantsConfigMapName, readGrants, type Grant } from '../../crd/helpers/grants.ts';
+import { labels } from '../../crd/labels.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
-import { accessScreen, ownUsersScreen, type VisibleUsers } from '../access-screen.ts';
+import { joinKey } from '../../values/object-key.ts';
 import {
+  accessData,
+  accessScreen,
+  clusterKeyOf,
+  ownUsersData,
+  ownUsersScreen,
+  type VisibleUsers,
+} from '../access-screen.ts';
+import {
+  clusterDisplayKey,
   clusterResource,
+  describeNamespace,
   getNamedCluster,
   namespaceFlagOf,
   userResource,
@@ -14,40 +24,55 @@ import {
   type Command,
 } from '../command.ts';
 import { CliError, type Kubectl } from '../kubectl.ts';
+import { printsData, show } from '../output.ts';
 
 export const usersCommand: Command = {
   kind: 'reads',
   group: 'Access',
   usage: '[NAME]',
   does: 'Shows who can do what in a cluster',
-  examples: [{ does: 'List the users of shop, with their permissions', line: 'users shop' }],
+  examples: [
+    { does: 'List the users of shop, with their permissions', line: 'users shop' },
+    { does: 'Export the users of all clusters', line: 'users -A -o json' },
+  ],
   argCount: [0, 1],
+  options: { 'all-namespaces': { type: 'boolean', short: 'A', does: 'the clusters of all namespaces' } },
   async run(call) {
-    const clusters = await clustersOf(call);
-    if (clusters.length === 0) return call.say(await renderOwnUsers(call.kubectl));
-    const screens = clusters.map(async (cluster) => {
-      const [found, grants] = await Promise.all([
-        listClusterUsers(call.kubectl, cluster),
-        readGrants(call.kubectl, cluster),
-      ]);
-      return accessScreen(cluster, { ...found, grants });
-    });
-    call.say((await Promise.all(screens)).join('\n'));
+    const isEverywhere = call.options['all-namespaces'] === true;
+    if (isEverywhere && call.args.length > 0) throw new CliError('Choose one: the name of a cluster, or -A.');
+    const clusters = await clustersOf(call, isEverywhere);
+    const [first] = clusters;
+    if (first === undefined) return showOwnUsers(call, isEverywhere);
+    const [{ users, scope }, grantsOf] = await Promise.all([
+      listUsers(call.kubectl, isEverywhere ? undefined : first),
+      isEverywhere ? listGrants(call.kubectl) : getGrants(call.kubectl, clusters),
+    ]);
+    const byCluster = Map.groupBy(users, clusterKeyOf);
+    const all = clusters.map((cluster) => ({
+      cluster,
+      seen: { users: byCluster.get(clusterDisplayKey(cluster)) ?? [], scope, grants: grantsOf(cluster) },
+    }));
+    show(call, { items: all.map(({ cluster, seen }) => accessData(cluster, seen)) }, () =>
+      all.map(({ cluster, seen }) => accessScreen(cluster, seen)).join('\n'),
+    );
   },
 };
 
-/** The cluster that the command line names, or else those of the namespace. None if the user cannot list them. */
-const clustersOf = async (call: Invocation): Promise<readonly EtcdCluster[]> =>
-  call.args.length > 0
-    ? [await getNamedCluster(call)]
-    : ((await listIfAllowed<EtcdCluster>(call.kubectl, [clusterResource])) ?? []);
+/** The clusters that the command line asks for. In one namespace, none if the user cannot list them. */
+async function clustersOf(call: Invocation, isEverywhere: boolean): Promise<readonly EtcdCluster[]> {
+  if (call.args.length > 0) return [await getNamedCluster(call)];
+  if (!isEverywhere) return (await listIfAllowed<EtcdCluster>(call.kubectl, [clusterResource])) ?? [];
+  return (await call.kubectl.json<{ items: EtcdCluster[] }>(['get', clusterResource, '--all-namespaces'])).items;
+}
 
-/** The table of the namespace's EtcdUsers, for a reader who sees no cluster. */
-async function renderOwnUsers(kubectl: Kubectl): Promise<string> {
-  const { items } = await kubectl.json<{ items: readonly EtcdUser[] }>(['get', userResource]);
-  if (items.length === 0)
-    throw new CliError('There is no EtcdCluster or EtcdUser that you can read in this namespace.');
-  return ownUsersScreen(items);
+/** Shows the EtcdUsers, for a reader who sees no cluster. */
+async function showOwnUsers(call: Invocation, isEverywhere: boolean): Promise<void> {
+  const get = ['get', userResource, ...(isEverywhere ? ['--all-namespaces'] : [])];
+  const { items } = await call.kubectl.json<{ items: readonly EtcdUser[] }>(get);
+  if (items.length > 0 || printsData(call))
+    return show(call, { items: ownUsersData(items) }, () => ownUsersScreen(items));
+  const place = isEverywhere ? 'any namespace' : await describeNamespace(call);
+  throw new CliError(`There is no EtcdCluster or EtcdUser that you can read in ${place}.`);
 }
 
 /** Lists objects with kubectl. Undefined if Kubernetes refuses the list. */
@@ -56,25 +81,45 @@ async function listIfAllowed<T>(kubectl: Kubectl, args: readonly string[]): Prom
   return found === undefined ? undefined : JSON.parse(found).items;
 }
 
-/** The EtcdUsers that name this cluster. */
-export async function listClusterUsers(kubectl: Kubectl, cluster: EtcdCluster): Promise<Omit<VisibleUsers, 'grants'>> {
+type ListedUsers = Omit<VisibleUsers, 'grants'>;
+
+/** The EtcdUsers of all namespaces. If the reader cannot list those, the ones in the namespace of `near`. */
+async function listUsers(kubectl: Kubectl, near: EtcdCluster | undefined): Promise<ListedUsers> {
   const everywhere = await listIfAllowed<EtcdUser>(kubectl, [userResource, '--all-namespaces']);
-  const found = everywhere ?? (await listIfAllowed<EtcdUser>(kubectl, [userResource, namespaceFlagOf(cluster)]));
-  const isOurs = (user: EtcdUser): boolean => {
-    const { namespace, name } = clusterOfUser(user);
-    return namespace === cluster.metadata?.namespace && name === cluster.metadata.name;
-  };
-  const scope = everywhere === undefined ? (found === undefined ? 'nowhere' : 'here') : 'everywhere';
-  return { users: (found ?? []).filter(isOurs), scope };
+  if (everywhere !== undefined) return { users: everywhere, scope: 'everywhere' };
+  const here = near && (await listIfAllowed<EtcdUser>(kubectl, [userResource, namespaceFlagOf(near)]));
+  return { users: here ?? [], scope: here === undefined ? 'nowhere' : 'here' };
 }
 
-/** Reads the ConfigMap in which a cluster records its EtcdUsers. Undefined if it cannot be read. */
-async function readGrants(kubectl: Kubectl, cluster: EtcdCluster): Promise<readonly Grant[] | undefined> {
-  const name = grantsConfigMapName(cluster.metadata?.name ?? '');
-  const get = ['get', namespaceFlagOf(cluster), 'configmap', name, '--ignore-not-found', '--output=json'];
-  const found = await kubectl.tryRead(get);
-  if (found === undefined) return undefined;
-  const configMap: ConfigMap = found === '' ? {} : JSON.parse(found);
-  const { grants = [] }: Partial<Grants> = JSON.parse(configMap.data?.[grantsKey] ?? '{}');
-  return grants;
+/** The EtcdUsers that name this cluster. */
+export async function listClusterUsers(kubectl: Kubectl, cluster: EtcdCluster): Promise<ListedUsers> {
+  const { users, scope } = await listUsers(kubectl, cluster);
+  return { users: users.filter((user) => clusterKeyOf(user) === clusterDisplayKey(cluster)), scope };
+}
+
+/** Finds what a cluster records of its EtcdUsers. Undefined if that ConfigMap cannot be read. */
+type GrantsLookup = (cluster: EtcdCluster) => readonly Grant[] | undefined;
+
+/** Gets the ConfigMap of each cluster, which needs no permission to list. */
+async function getGrants(kubectl: Kubectl, clusters: readonly EtcdCluster[]): Promise<GrantsLookup> {
+  const grants = await Promise.all(
+    clusters.map(async (cluster) => {
+      const get = ['get', namespaceFlagOf(cluster), 'configmap', grantsConfigMapName(cluster.metadata?.name ?? '')];
+      const found = await kubectl.tryRead([...get, '--ignore-not-found', '--output=json']);
+      return found === undefined ? undefined : readGrants(found === '' ? {} : JSON.parse(found)).grants;
+    }),
+  );
+  return (cluster) => grants[clusters.indexOf(cluster)];
+}
+
+/** Lists the ConfigMaps of all clusters at once: a fleet has too many for a kubectl each. */
+async function listGrants(kubectl: Kubectl): Promise<GrantsLookup> {
+  const found = await listIfAllowed<ConfigMap>(kubectl, [
+    'configmaps',
+    '--all-namespaces',
+    `--selector=${labels.cluster}`,
+  ]);
+  const keyOf = ({ metadata }: ConfigMap): string => joinKey(metadata?.namespace ?? '', metadata?.name ?? '');
+  const byKey = new Map(found?.map((configMap) => [keyOf(configMap), configMap]));
+  return (cluster) => found && readGrants(byKey.get(grantsConfigMapName(clusterDisplayKey(cluster))) ?? {}).grants;
 }

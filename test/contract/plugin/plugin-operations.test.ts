@@ -6,6 +6,7 @@
  * @builds kubernetes, etcd-3.6
  * @once
  */
+import { execFileSync } from 'node:child_process';
 import { chmod, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -58,6 +59,35 @@ test.each([
   expect((await env.api.get(`/apis/${apiVersion}/namespaces/prod/etcdoperations/${name}`)).object).toMatchObject({
     spec,
   });
+});
+
+const operations = async () =>
+  (await env.api.get(`/apis/${apiVersion}/namespaces/prod/etcdoperations`)).object['items'];
+
+test.each(['recover-quorum etcd', 'replace-member etcdc/etcd pod/etcd-a -o json', 'check prod/etcd'])(
+  '%s --dry-run creates nothing, and kubectl applies its output',
+  async (line) => {
+    const before = await operations();
+    const input = await etcdc(`${line} --dry-run`);
+    expect(await operations()).toEqual(before);
+    const variables = { PATH: env.path, KUBECONFIG: env.kubeconfig, HOME: env.folder };
+    const applied = execFileSync('kubectl', ['apply', '--filename=-'], { input, env: variables, encoding: 'utf8' });
+    expect(applied).toMatch(/^etcdoperation\S+ created\n$/);
+    expect(await operations()).not.toEqual(before);
+  },
+);
+
+test('--timeout ends the wait, and says how to follow the work', async () => {
+  const stderr = expect.stringMatching(/^Timed out after 2s\. The work goes on\. To follow it: kubectl -n prod get/);
+  const waited = env.etcdc('--request-timeout=30s', '-n', 'prod', 'restart', 'etcd', '--timeout=2s');
+  await expect(waited).rejects.toMatchObject({ code: 2, stderr });
+});
+
+test.each([
+  ['shop', 'There is no EtcdCluster shop in the namespace default.'],
+  ['prod/shop', 'There is no EtcdCluster shop in the namespace prod.'],
+])('restart %s names the namespace that lacks the cluster', async (word, sentence) => {
+  await expect(env.etcdc('restart', word)).rejects.toThrow(sentence);
 });
 
 test('the shell completes members and users in the given namespace', async () => {

@@ -10,6 +10,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { grantsKey, grantsConfigMapName, type Grants } from '../../../src/crd/helpers/grants.ts';
+import { labels } from '../../../src/crd/labels.ts';
 import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
 
 let env: PluginTestEnv;
@@ -35,7 +36,10 @@ beforeAll(async () => {
   await env.put('EtcdUser', 'shop/of-another', { cluster: { name: 'etcd' } });
   const gone = { uid: '4c5d6', namespace: 'blog', name: 'web', user: 'blog_web_4c5d6', login: 'Certificate' } as const;
   const notes: Grants = { clusterID: 'cafe', grants: [gone] };
-  const object = { metadata: { name: grantsConfigMapName('etcd') }, data: { [grantsKey]: JSON.stringify(notes) } };
+  const object = {
+    metadata: { name: grantsConfigMapName('etcd'), labels: { [labels.cluster]: 'etcd' } },
+    data: { [grantsKey]: JSON.stringify(notes) },
+  };
   await env.api.create('/api/v1/namespaces/platform/configmaps', object);
 }, 600_000);
 afterAll(() => env.stop());
@@ -50,6 +54,19 @@ describe('users', () => {
     expect(text).toMatch(/EtcdUser platform\/etcd .* Read key \/settings\n/);
     expect(text).toMatch(/EtcdUser blog\/web .* STILL HAS ACCESS/);
     expect(text).not.toMatch(/of-another|cannot/);
+  });
+
+  test('-A has the same from any namespace, also as data', async () => {
+    expect(await env.etcdc('users', '-A')).toBe(await env.etcdc('users', 'platform/etcd'));
+    const { items } = JSON.parse(await env.etcdc('users', '-A', '-o', 'json'));
+    expect(items).toMatchObject([{ namespace: 'platform', name: 'etcd', authEnabled: true }]);
+    expect(items[0].users).toMatchObject([
+      { name: 'root', isRoot: true },
+      { from: 'EtcdUser platform/etcd', isRoot: false, permissions: [{ access: 'Read', key: '/settings' }] },
+      { from: 'EtcdUser shop/api', permissions: [{ access: 'ReadWrite', prefix: '/apps/shop/' }] },
+      { from: 'EtcdUser blog/web', state: 'STILL HAS ACCESS' },
+    ]);
+    expect(items[0].users[3]).not.toHaveProperty('permissions');
   });
 
   test('calls nobody gone whom the reader cannot list', async () => {

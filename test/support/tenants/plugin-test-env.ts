@@ -13,7 +13,7 @@ import { startCrdTestEnv, type CrdTestEnv } from '../environments/crd.ts';
  * A test environment for the kubectl plugin: a real kube-apiserver without an operator, so a test writes each status
  * itself.
  */
-export interface PluginTestEnv extends Pick<CrdTestEnv, 'api' | 'stop'> {
+export interface PluginTestEnv extends Pick<CrdTestEnv, 'api' | 'kubeconfig' | 'stop'> {
   /** With kubectl. */
   readonly path: string;
   /** Where the plugin runs. */
@@ -40,6 +40,7 @@ export async function startPluginTestEnv(): Promise<PluginTestEnv> {
   const main = ['--disable-warning=ExperimentalWarning', join(checkout, 'src/plugin/main.ts')];
   return {
     api,
+    kubeconfig,
     stop: () => testEnv.stop(),
     path,
     folder,

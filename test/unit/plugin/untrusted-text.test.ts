@@ -85,7 +85,7 @@ const others = [
 ];
 
 test('each command is tried here, or as a process in plugin-untrusted-text.test.ts', () => {
-  const tried = [...showing.map(([line]) => line), ...others, 'report'].map((line) => line.split(' ')[0]);
+  const tried = [...showing.map(([line]) => line), ...others, 'report', 'version'].map((line) => line.split(' ')[0]);
   expect(new Set(tried)).toEqual(new Set(Object.keys(commands)));
 });
 
@@ -102,7 +102,7 @@ test.each(others)('%s passes on nothing of it', async (line) => {
   expect([output, ...args].filter((text) => text.includes('FORGED'))).toEqual([]);
 });
 
-test.each(Object.keys(commands).filter((name) => name !== 'plan'))(
+test.each(Object.keys(commands).filter((name) => !['plan', 'version'].includes(name)))(
   '%s refuses a name that is an option',
   async (name) => {
     const { output, args } = await run(name === 'restore' ? 'restore --all copy' : `${name} --all`);
