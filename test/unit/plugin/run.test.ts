@@ -72,7 +72,7 @@ test.each([
   expect(parseCommandLine(line.split(' '))).toMatchObject({ args });
 });
 
-test('any words are a command line, or a mistake with a sentence', () => {
+test('any words are a command line, or a mistake with a sentence', async () => {
   const known = [
     ...names,
     'help',
@@ -86,7 +86,7 @@ test('any words are a command line, or a mistake with a sentence', () => {
     'constructor',
     '--__proto__',
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(fc.constantFrom(...known), fc.string()), { maxLength: 5 }), (words) => {
       try {
         return Object.keys(parseCommandLine(words)).length > 0;

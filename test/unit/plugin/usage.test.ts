@@ -51,14 +51,14 @@ test.each(['/registry/', '/kubernetes.io/', '/openshift.io/'])(
   },
 );
 
-test('the data for a script has each name as it is, and marks one that is no UTF-8', () => {
+test('the data for a script has each name as it is, and marks one that is no UTF-8', async () => {
   const rowOf = (key: Buffer) => {
     const report = { ...tenantsResult.report, largestKeys: [{ name: printableKeyName(key), amount: 1 }] };
     return Object(usageData({ title: 'file', report })).largestKeys[0];
   };
   const names = fc.oneof(fc.string({ unit: 'binary' }), fc.string(), fc.constantFrom('a\0b', '"\\x41\\u{41}"'));
-  fc.assert(
-    fc.property(names, (name) => void expect(rowOf(Buffer.from(name))).toEqual({ name, amount: 1 })),
+  await fc.assert(
+    fc.property(names, (name) => expect(rowOf(Buffer.from(name))).toEqual({ name, amount: 1 })),
     { seed: 1 },
   );
   expect(rowOf(Buffer.from([0x61, 0xff]))).toEqual({ name: 'a\\xff', isBinary: true, amount: 1 });
