@@ -209,6 +209,7 @@ function startControllers(
     shards,
     installation: joinKey(config.leaseNamespace, config.leaseName),
     onOther: (why) => log.warn({ why }, 'another operator'),
+    observationAges: (namespace) => clusters.observationAges(namespace),
   });
   const mayWriteUntil = (namespace: string): number =>
     Math.min(shards.mayWriteUntil(namespace), namespaces.mayWriteUntil(namespace));
@@ -231,7 +232,7 @@ function startControllers(
     metrics,
   };
   const agents = agentSourceOf(config);
-  const clusters = startClusterController({ ...shared, etcd, settings: config.settings, agents });
+  const clusters: ClusterController = startClusterController({ ...shared, etcd, settings: config.settings, agents });
   const others = [
     startOperationController({ ...shared, agents }),
     startSnapshotController({ ...shared, agents }),

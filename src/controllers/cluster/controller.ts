@@ -19,6 +19,7 @@ import {
   serviceKind,
   type KubeObject,
 } from '../../kube/objects.ts';
+import type { ObservationAges } from '../../kube/sharding/observation-ages.ts';
 import { unsharded, type Shards } from '../../kube/sharding/owned-shards.ts';
 import type { WatchChangeType, WatchTarget } from '../../kube/watcher.ts';
 import type { OperatorMetrics } from '../../process/metrics.ts';
@@ -64,6 +65,8 @@ export interface ClusterController extends Controller {
   readonly handoverState: () => string | undefined;
   /** The last observation of this cluster (`namespace/name`). */
   readonly observed: (key: string) => Observed | undefined;
+  /** How long ago the status of each cluster in the namespace was last found to be true. */
+  readonly observationAges: (namespace: string) => ObservationAges;
   /** Observes a cluster that another replica works on, and changes nothing. Undefined for all other keys. */
   readonly visit: (key: string) => Promise<Observed | undefined>;
 }
@@ -122,6 +125,7 @@ export function startClusterController(options: ClusterControllerOptions): Clust
     denied: () => loop.denied() ?? inaccessible.denied(),
     handoverState: () => memory.handoverState(clock),
     observed: (key) => memory.observed(key),
+    observationAges: (namespace) => memory.observationAges(namespace, clock),
     clustersIn: (share) => census.clustersIn(share),
     visit: async (key) =>
       census.has(key) && !shards.isOpen(namespaceOfKey(key))

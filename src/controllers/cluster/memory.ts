@@ -6,6 +6,8 @@ import type { MemberTarget } from '../../etcd/endpoint.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { readMonotonic, steadyClockOf, type WallClock } from '../../kube/operator-clock.ts';
 import { createNamespaceBudgets } from '../runtime/budgets.ts';
+import type { ObservationAges } from '../../kube/sharding/observation-ages.ts';
+import { splitKey } from '../../values/object-key.ts';
 import { OpenOperations } from '../shared/open-operations.ts';
 import { isContinuous, toEarlierObservation, withSizesWritten } from './assess/carry-over.ts';
 import { serializeTimers, parseHandedOverTimers } from './assess/running-timers.ts';
@@ -39,6 +41,8 @@ interface ClusterEntry {
   asked?: readonly MemberTarget[];
   /** The cluster is idle until then: a health probe replaces the observation. */
   idleUntil?: number | undefined;
+  /** On the monotonic clock: the last observation or health probe that the stored status agrees with. */
+  confirmedAt?: number;
   /** The number of health probes so far. */
   probes?: number;
   /** The kinds of object that have not changed since the last observation began. Cached reads of others are stale. */
@@ -113,6 +117,20 @@ export class ClusterMemory {
     if (observed === undefined || earlier === undefined || now >= idleUntil) return undefined;
     Object.assign(entry, { probes: probes + 1, earlier: { ...earlier, now } });
     return { observed, asked, turn: probes };
+  }
+
+  /** Records that the stored status was true at this time. */
+  recordConfirmed(key: string, at: number): void {
+    const entry = this.#entry(key);
+    entry.confirmedAt = at - (entry.clockOrigin ?? 0);
+  }
+
+  observationAges(namespace: string, clock: WallClock): ObservationAges {
+    const now = readMonotonic(clock);
+    const ages = new Map<string, number>();
+    for (const [key, { confirmedAt }] of this.#entries)
+      if (confirmedAt !== undefined && key.startsWith(`${namespace}/`)) ages.set(splitKey(key).name, now - confirmedAt);
+    return ages;
   }
 
   /** Marks the cluster as idle until this time, and compresses its cached reads. Undefined: it is not idle. */

@@ -54,9 +54,9 @@ export interface Ports {
 export async function reconcileCluster(shared: Ports, key: string): Promise<void> {
   const ports = { ...shared, sources: { ...shared.sources, ...shared.memory.synchronize(key, shared.sources) } };
   const probe = ports.memory.beginHealthProbe(key, ports.sources.now());
-  if (probe !== undefined && (await probeIsUnchanged(ports.sources, probe)))
-    return ports.later(key, healthProbeIntervalMs(ports.memory.size()));
-  return fullReconcile(ports, key);
+  if (probe === undefined || !(await probeIsUnchanged(ports.sources, probe))) return fullReconcile(ports, key);
+  ports.memory.recordConfirmed(key, ports.sources.now());
+  return ports.later(key, healthProbeIntervalMs(ports.memory.size()));
 }
 
 /** Observes a cluster, plans, writes the status, executes the plan and requeues. */
@@ -223,6 +223,7 @@ async function reportCluster(ports: Ports, key: string, observation: Observation
   const { cluster } = observation.observed;
   const status = clusterStatusOf(observation.observed, decided, ports.memory.attemptsOf(key).failureOf(decided));
   const written = await publishStatus(ports, key, { cluster, status, decided });
+  ports.memory.recordConfirmed(key, observation.observed.now);
   if (written === undefined) return observation;
   ports.memory.recordStatusWrite(key, observation.reads, written);
   return { ...observation, observed: { ...observation.observed, cluster: { ...cluster, metadata: written.metadata } } };

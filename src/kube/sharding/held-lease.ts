@@ -19,6 +19,8 @@ export interface HeldLeaseOptions {
   readonly maxDurationMs?: number;
   /** The time of day for the Lease. Renewals only need different times. */
   readonly now?: (() => Date) | undefined;
+  /** What each `renew` of an existing Lease also writes. */
+  readonly annotationsAt?: ((renewTime: string) => Annotations) | undefined;
 }
 
 /** The annotations in a merge patch of a Lease. A null removes the annotation. */
@@ -145,10 +147,11 @@ export class HeldLease {
     // The handover state is read once. Beside the next one, it could be too much for the Lease.
     const read =
       lease?.metadata?.annotations?.[handoverAnnotation] === undefined ? undefined : { [handoverAnnotation]: null };
+    const annotations = this.#options.annotationsAt?.(spec.renewTime ?? '');
     const written =
       lease === undefined
         ? this.#remember(await kube.create(leaseKind, { metadata: { namespace, name }, spec }))
-        : await this.#patch(conditionalPatch(lease, spec, read));
+        : await this.#patch(conditionalPatch(lease, spec, annotations ? { ...read, ...annotations } : read));
     if (lease?.spec?.holderIdentity !== identity) this.handoverState = this.#handoverStateOf(lease, written);
     return sentAt;
   }

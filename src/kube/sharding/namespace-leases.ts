@@ -5,7 +5,8 @@
 // namespace.
 import { isTerminatingNamespaceError, KubeError } from '../../errors.ts';
 import { sleepOnClock, type Clock } from '../clock.ts';
-import { HeldLease, isWriteConflict } from './held-lease.ts';
+import { HeldLease, isWriteConflict, type HeldLeaseOptions } from './held-lease.ts';
+import { observationAnnotations, type ObservationAges } from './observation-ages.ts';
 import type { Kube } from '../kube.ts';
 import type { Shards } from './owned-shards.ts';
 
@@ -19,6 +20,8 @@ export interface NamespaceLeasesOptions {
   readonly installation: string;
   /** Called when another installation is found to work there. */
   readonly onOther: (why: string) => void;
+  /** Published with each renewal of the namespace's Lease. */
+  readonly observationAges?: (namespace: string) => ObservationAges;
   /** The time of day for the Leases. Renewals only need different times. */
   readonly now?: () => Date;
 }
@@ -166,14 +169,17 @@ export class NamespaceLeases {
   }
 
   #stateOf(namespace: string): LeaseState {
-    const at = { namespace, name: namespaceLeaseName };
+    const { observationAges } = this.#options;
+    const annotationsAt =
+      observationAges && ((renewTime: string) => observationAnnotations(observationAges(namespace), renewTime));
+    const at = { namespace, name: namespaceLeaseName, annotationsAt };
     return this.#leases.getOrInsertComputed(namespace, () =>
       this.#newState(at, `the namespace ${namespace}`, maxDurationMs),
     );
   }
 
   #newState(
-    at: { readonly namespace: string; readonly name: string },
+    at: Pick<HeldLeaseOptions, 'namespace' | 'name' | 'annotationsAt'>,
     description: string,
     longestMs: number,
   ): LeaseState {
