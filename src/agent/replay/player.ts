@@ -23,7 +23,8 @@ export class HistoryPlayer {
   revision: bigint;
   /** The time of the last transaction that was added. */
   time: number | undefined;
-  compared: Pick<RestoredPoint, 'comparedRevision'> = {};
+  readonly #baseRevision: bigint;
+  #comparedRevision: bigint | undefined;
   readonly #etcd: ReplayEtcd;
   readonly #requests: RaftRequestBuilder;
   readonly #quota: number;
@@ -37,6 +38,14 @@ export class HistoryPlayer {
     this.#requests = requests;
     this.#quota = quota;
     this.revision = etcd.revision;
+    this.#baseRevision = etcd.revision;
+  }
+
+  /** The last verified hash. One of the base snapshot alone says nothing about the writes that were replayed on it. */
+  get compared(): Pick<RestoredPoint, 'comparedRevision'> {
+    const revision = this.#comparedRevision;
+    const counts = revision !== undefined && (revision > this.#baseRevision || revision === this.revision);
+    return counts ? { comparedRevision: String(revision) } : {};
   }
 
   /** How far etcd is. One revision can take minutes. */
@@ -94,7 +103,7 @@ export class HistoryPlayer {
       const found = `At revision ${revision}, the replayed history has the hash ${own.hash} instead of ${hash}.`;
       throw new AgentError('VerificationFailed', found);
     }
-    this.compared = { comparedRevision: String(revision) };
+    this.#comparedRevision = revision;
   }
 }
 

@@ -76,7 +76,7 @@ function succeededOutcome(
   const from = startTimeInName(base).replace(/^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ).*/, '$1-$2-$3:$4:$5');
   const compared =
     comparedRevision === undefined
-      ? 'The revisions were right. No stored hash could be compared.'
+      ? 'The revisions were right. No stored hash of these writes could be compared.'
       : `At revision ${comparedRevision}, the data had the same hash as the cluster.`;
   return withoutUndefined<RestoreTestOutcome>({
     result: 'Succeeded',

@@ -44,6 +44,18 @@ test('a trial begins with a snapshot from before its hours, or with the oldest o
   expect(await replay(24)).toMatchObject({ manifestName: manifests[0], reached });
 });
 
+test('a hash from before the first replayed write counts as no comparison', async () => {
+  const source = new ManualHistory(env, 'early');
+  await source.start();
+  await source.snapshot();
+  await source.hash();
+  await source.put('a');
+  await source.flushSegment();
+  const { answer } = await restoreAsPod(env, '3.6', source.store, { replay: { target: 'Newest', trialMs: 1000 } });
+  expect(answer).toMatchObject({ reached: { revision: '2' } });
+  expect(answer).not.toHaveProperty('reached.comparedRevision');
+});
+
 test('a trial finds a wrong hash and a damaged segment that a restore of the newest moment never reads', async () => {
   const { source, replay } = await sixHours('bad', 1);
   const newest = await restoreAsPod(env, '3.6', source.store, { replay: { target: 'Newest' } });

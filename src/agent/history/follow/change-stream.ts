@@ -22,8 +22,9 @@ import { noDigest } from './transactions.ts';
 export interface ChangeStreamIntervals {
   /** The interval between two polls, and between two linearizable reads. */
   readonly lookMs: number;
-  /** The time until the first hash, and between two of them. Infinity: no hashes. */
+  /** The time until the first hash. Infinity: no hashes. */
   readonly firstHashMs: number;
+  /** The longest time between two hashes. */
   readonly hashMs: number;
 }
 
@@ -65,6 +66,7 @@ export class ChangeStream {
   /** Where to go on, or why to begin again. */
   #next: StreamPosition | InterruptionCause;
   #nextHashAt: number;
+  readonly #startedAt = performance.now();
   readonly #leases: LeaseTable = new Map();
   readonly #lookups = new TTLLookups();
   readonly #backlog: BacklogGuard;
@@ -226,7 +228,8 @@ export class ChangeStream {
     if (stopping.aborted || pace.hashMs === Infinity) return;
     await poller.pollCompactionHash().catch(() => undefined);
     if (performance.now() < this.#nextHashAt) return;
-    this.#nextHashAt = performance.now() + pace.hashMs;
+    // The interval doubles up to its limit: the first hash is often of an empty database, and proves nothing.
+    this.#nextHashAt = performance.now() + Math.min(pace.hashMs, performance.now() - this.#startedAt);
     await poller.pollHash(source).catch(() => undefined);
   }
 }
