@@ -113,12 +113,8 @@ export function startClusterController(options: ClusterControllerOptions): Clust
     workers: 16,
     backOff,
   });
-  const plain = createPorts(
-    { ...options, events: withoutCreationEvents(options.events, turns) },
-    memory,
-    loop,
-    inaccessible,
-  );
+  const events = withoutCreationEvents(options.events, turns);
+  const plain = createPorts({ ...options, events }, memory, loop, inaccessible);
   const ports = withCreationLimit(plain, turns, options.metrics);
   return {
     ...loop,

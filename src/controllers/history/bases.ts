@@ -2,6 +2,7 @@
 // same folder counts. Pure.
 import { isInHistoryFolder } from '../../agent/protocol/history-folder.ts';
 import { startTimeInName } from '../../agent/protocol/names.ts';
+import { snapshotTakenAt } from '../../crd/helpers/snapshot-facts.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
@@ -19,7 +20,6 @@ import {
   isBase,
   isReplayTooLong,
   isUsableBaseSnapshot,
-  snapshotTakenAt,
 } from '../shared/bases.ts';
 import { retentionStep, type RetentionStep } from '../shared/retention.ts';
 import { lastReportedBackup } from './known.ts';

@@ -1,12 +1,13 @@
 // Which snapshots the history of the cluster needs, whatever the retention says. Pure.
 // Danger avoided: stored writes lose the snapshot that a restore of them starts with.
 import { isReadableBy } from '../../agent/protocol/usable-bases.ts';
+import { snapshotTakenAt } from '../../crd/helpers/snapshot-facts.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { BackupStatus } from '../../crd/schema/history.ts';
 import { durationMs } from '../../values/duration.ts';
 import { parseTimeMs } from '../../values/time.ts';
-import { baseIntervalMs, isBase, isReplayTooLong, isUsableBaseSnapshot, snapshotTakenAt } from '../shared/bases.ts';
+import { baseIntervalMs, isBase, isReplayTooLong, isUsableBaseSnapshot } from '../shared/bases.ts';
 
 /**
  * The EtcdSnapshots that retention must keep, because point-in-time recovery starts from them. `all`: those of the

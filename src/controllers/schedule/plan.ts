@@ -1,4 +1,5 @@
 // The plan for a schedule: what to create or delete now, and what the status says. Pure.
+import { hasFailedVerification } from '../../crd/helpers/snapshot-facts.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import { messages, readAsUTC } from '../../crd/schema/messages.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -18,7 +19,6 @@ import { minuteMs, nameTimeOf } from './run-names.ts';
 import { scheduledSnapshotName } from './snapshot-of.ts';
 import {
   activeSnapshots,
-  hasFailedVerification,
   lastFinishedSnapshot,
   newestGoodSnapshots,
   findOutdatedSnapshot,

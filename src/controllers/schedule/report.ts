@@ -1,11 +1,12 @@
 // The status of a schedule, from an observation and its plan. Pure.
+import { snapshotTakenAt } from '../../crd/helpers/snapshot-facts.ts';
 import { type ConditionState, buildCondition } from '../../crd/conditions.ts';
 import { healthConditions, type HealthConditions } from '../../crd/health.ts';
 import type { EtcdSnapshotScheduleStatus } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { retryingMessage } from '../../values/sentence.ts';
 import { sinceOrNow, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { isMisdated, snapshotTakenAt } from '../shared/bases.ts';
+import { isMisdated } from '../shared/bases.ts';
 import { deletionFailureOf } from '../../crd/helpers/failing-deletions.ts';
 import { foreignEndpointWarningIfUnrestricted } from '../shared/foreign-endpoint.ts';
 import type { ObservedSchedule } from './observed.ts';

@@ -1,5 +1,6 @@
 // Questions about the EtcdSnapshots of a schedule. Pure.
 import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
+import { snapshotTakenAt } from '../../crd/helpers/snapshot-facts.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { stallOf } from '../../crd/health.ts';
 import { natureOf } from '../../crd/reasons.ts';
@@ -8,7 +9,7 @@ import { isMarkedForRediscovery, needsRediscovery } from '../../crd/helpers/orig
 import { expiredSnapshotNames, type RetentionCandidate } from '../../values/retention.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
 import { earlierTime } from '../../values/time.ts';
-import { isMisdated, snapshotTakenAt } from '../shared/bases.ts';
+import { isMisdated } from '../shared/bases.ts';
 import { neededBases } from './bases.ts';
 import { hasLostClaim } from './claims.ts';
 import type { ObservedSchedule } from './observed.ts';
@@ -17,10 +18,6 @@ import { buildScheduledSnapshot } from './snapshot-of.ts';
 const isComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
 const isFailed = ({ status }: EtcdSnapshot): boolean => status?.result === 'Failed';
 const isVerified = ({ status }: EtcdSnapshot): boolean => (status?.verified ?? 'None') !== 'None';
-
-/** Whether the verification failed: a restore had other data than the cluster. */
-export const hasFailedVerification = ({ status }: EtcdSnapshot): boolean =>
-  status?.conditions?.some(({ type, reason }) => type === 'Ready' && reason === 'VerificationFailed') === true;
 
 const newestFirst = (snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] =>
   snapshots.toSorted((a, b) => snapshotTakenAt(b) - snapshotTakenAt(a));

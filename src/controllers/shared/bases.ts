@@ -2,13 +2,14 @@
 // the writes after it. Pure.
 import { isInHistoryFolder } from '../../agent/protocol/history-folder.ts';
 import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
+import { snapshotTakenAt } from '../../crd/helpers/snapshot-facts.ts';
 import { earlierClusterIDs } from '../../crd/helpers/recovery.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';
 import { durationMs } from '../../values/duration.ts';
 import { wholeQuantity } from '../../values/quantity.ts';
-import { isInFuture, parseTimeMs } from '../../values/time.ts';
+import { isInFuture } from '../../values/time.ts';
 
 /**
  * Whether point-in-time recovery can start from the snapshot: it has succeeded, has sound data of this very
@@ -39,10 +40,6 @@ export function hasKeysOfHistory(cluster: EtcdCluster, { spec }: EtcdSnapshot): 
   const ofHistory = cluster.spec.backup?.encryption?.recipients ?? [];
   return own.length === 0 || (ofHistory.length > 0 && ofHistory.every((recipient) => own.includes(recipient)));
 }
-
-/** When the snapshot began, in milliseconds since the epoch. It has all writes from before this time. */
-export const snapshotTakenAt = ({ metadata, status }: EtcdSnapshot): number =>
-  parseTimeMs(status?.startTime ?? metadata?.creationTimestamp ?? '');
 
 /** Whether the snapshot is dated in the future, so that its age is unknown. */
 export const isMisdated = (snapshot: EtcdSnapshot, now: number): boolean => isInFuture(snapshotTakenAt(snapshot), now);
