@@ -1,6 +1,7 @@
 // The schema of `status`. Words such as reasons and phases are not enumerated, so that an older CRD never refuses a
 // newer report.
 import { Type, type Static } from '@sinclair/typebox';
+import { maxAlsoEntries } from '../helpers/also-limit.ts';
 import { bootstrapStatusSchema, deferredSpecHashSchema, restoreStatusSchema } from './bootstrap-status.ts';
 import { checkRecordSchema } from './check.ts';
 import { backupStatusSchema, historyIntegrityFields } from './history.ts';
@@ -49,7 +50,9 @@ const planSchema = object('What the operator does now, and why.', {
   action: Type.Optional(
     text('What you must do, with the complete command. Absent where you have nothing to do.', shortText),
   ),
-  also: Type.Optional(list('Other reasons that hold at the same time, and then warnings.', otherReasonSchema, 5)),
+  also: Type.Optional(
+    list('Other reasons that hold at the same time, and then warnings.', otherReasonSchema, maxAlsoEntries),
+  ),
   sinceTime: time('When this became the plan.'),
   untilTime: Type.Optional(time('When the wait ends, or the operator acts.')),
   progress: Type.Optional(progressSchema),

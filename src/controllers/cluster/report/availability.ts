@@ -60,7 +60,7 @@ const replacedCause = { reason: 'Replaced', message: reasons.Replaced.meaning };
 /** Reason and message of conditions while the first member gets its data back in a recovery. */
 const recoveringCause = { reason: 'Recovering', message: 'Clients wait until the first member has its data back.' };
 /** The state of Available and Degraded while the cluster is being created. */
-const notBootstrappedCondition = conditionOf('False', 'NotBootstrapped', 'The cluster is being created.');
+const notBootstrappedCondition = conditionOf('False', 'NotBootstrapped', 'The cluster is not created yet.');
 
 const hibernatedCondition = conditionOf('False', 'Hibernated', 'No member runs, because the size is 0.');
 

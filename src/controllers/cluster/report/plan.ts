@@ -1,4 +1,5 @@
 // The plan for people: `status.plan`, `status.history`, Events, and why an act failed. Pure.
+import { maxAlsoEntries } from '../../../crd/helpers/also-limit.ts';
 import { progressStatusOf } from '../../../crd/helpers/progress.ts';
 import type { EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../../crd/schema/etcdcluster.ts';
 import { natureOf } from '../../../crd/reasons.ts';
@@ -44,9 +45,6 @@ export function planStatus(
     progress: progressOf(o, plan),
   });
 }
-
-/** The most entries that the CRD allows in `status.plan.also`. */
-const maxAlsoEntries = 5;
 
 /** The first entries. The warnings about placement always stay, because a metric and its alert are made from them. */
 function limitAlso<T extends Held | Warning>(all: readonly T[]): readonly T[] {
@@ -191,10 +189,12 @@ export function shortenMessage(text: string | undefined, length = maxPlanMessage
 }
 
 /**
- * Whether another wait makes this one redundant: the wait for a replacement already says what the replacement lacks.
+ * Whether the plan makes this wait redundant. The wait for a replacement already says what the replacement lacks, and
+ * the advice for a lost quorum would start a second recovery.
  */
 const isExplainedBy = ({ held, reason }: Plan, { reason: other }: Held): boolean =>
-  other === 'WaitingForMembers' && [reason, ...held.map((h) => h.reason)].includes('WaitingForReplacement');
+  (other === 'QuorumLost' && reason === 'RecoveringQuorum') ||
+  (other === 'WaitingForMembers' && [reason, ...held.map((h) => h.reason)].includes('WaitingForReplacement'));
 
 /**
  * Computes `status.history`: the operator's last 20 plans for the cluster, the newest first. A plan enters it when

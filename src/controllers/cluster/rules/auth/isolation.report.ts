@@ -1,8 +1,13 @@
 // Warnings for a cluster with authentication: what a user, or any client, can do beyond its permissions. Pure.
 // docs/security.md has the details of each.
 import type { Reason } from '../../../../crd/reasons.ts';
-import { minorOf, minors } from '../../../../etcd/versions.ts';
-import { fixedPatchOf, isVulnerable, type Vulnerability } from '../../../../etcd/vulnerabilities.ts';
+import { minorOf } from '../../../../etcd/versions.ts';
+import {
+  fixedPatchOf,
+  isVulnerable,
+  versionWithAllFixes,
+  type Vulnerability,
+} from '../../../../etcd/vulnerabilities.ts';
 import { isAuthOn, wantsAuth } from '../../assess/auth/auth.ts';
 import { voterVersions } from '../../assess/members.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -63,10 +68,9 @@ function exposureWarning(
   const minor = minorOf(version) ?? '3.4';
   // Even the last patch of 3.4 has some of the vulnerabilities.
   const fix = minor === '3.4' ? undefined : fixedPatchOf(version, vulnerability);
-  const { newest } = minors[minor === '3.4' ? '3.5' : minor];
   return {
     reason,
     message: `${impact}: with etcd ${version}, ${cause}. ${fix === undefined ? `No patch of ${minor} has all fixes.` : `etcd ${fix} has the fix.`}`,
-    action: `Set spec.version to ${newest} or newer.`,
+    action: `Set spec.version to ${versionWithAllFixes(version)} or newer.`,
   };
 }

@@ -13,7 +13,7 @@ export const invalidSpecRule: Rule = {
     const found = specProblems(o);
     if (found.length === 0) return undefined;
     const next = describeConsequence(o);
-    return stalled('InvalidSpec', summarizeProblems(found), { next, action: found.join(' '), lacks: ['valid spec'] });
+    return stalled('InvalidSpec', summarizeProblems(found), { next, action: adviceFor(found), lacks: ['valid spec'] });
   },
 };
 
@@ -25,12 +25,20 @@ function describeConsequence(o: Observed): string {
     : 'The new cluster does not start until you correct the spec.';
 }
 
-/**
- * Joins as many problems as fit into one message, by their first sentence, which names the field and the mistake.
- * `action` has all problems, with their advice.
- */
+/** The first sentence of a problem, which names the field and the mistake. Its advice follows. */
+const mistakeOf = (problem: string): string => problem.replace(/(?<=\.) [A-Z].*$/s, '');
+
+/** The advice alone, if the message has the only mistake. Otherwise each advice needs its mistake beside it. */
+function adviceFor(found: readonly string[]): string {
+  const [only = '', other] = found;
+  if (other !== undefined || summarizeProblems(found).length > maxMessageLength)
+    return `Correct the spec: ${found.join(' ')}`;
+  return only.slice(mistakeOf(only).length).trim() || 'Correct the spec.';
+}
+
+/** Joins the mistakes of as many problems as fit into one message. */
 function summarizeProblems(found: readonly string[]): string {
-  const mistakes = found.map((problem) => problem.replace(/(?<=\.) [A-Z].*$/s, ''));
+  const mistakes = found.map(mistakeOf);
   const withFirst = (count: number): string => {
     const more = count < found.length ? [`And ${String(found.length - count)} more.`] : [];
     return ['The spec is invalid:', ...mistakes.slice(0, count), ...more].join(' ');

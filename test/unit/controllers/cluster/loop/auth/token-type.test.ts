@@ -80,7 +80,7 @@ test('a variable cannot stand for the type', async () => {
   await createCluster(env, { etcd: { ...jwt.etcd, extraArgs: { 'auth-token': '$(TOKEN)' } } });
   const operator = new TestOperator(env);
   await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.kind === 'Stalled');
-  expect((await env.cluster()).status?.plan?.action).toContain('not with a variable');
+  expect((await env.cluster()).status?.plan?.message).toContain('not with a variable');
 });
 
 test('if no member starts with the new type, the earlier spec brings them back', async () => {

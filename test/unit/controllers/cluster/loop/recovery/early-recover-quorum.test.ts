@@ -49,6 +49,19 @@ test('an operation that is faster than the status recovers the cluster', async (
   expect((await env.cluster()).status?.recoveries).toMatchObject([{ clusterID, operation: 'go-on' }]);
 });
 
+test('a recovery that has begun does not offer the command for another one', async () => {
+  const { env, clusterID, doomed, all } = await healthy();
+  lose(env, doomed);
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
+  const offers: string[] = [];
+  await reconcileUntil(env, all, async () => {
+    const { recoveries, plan } = (await env.cluster()).status ?? {};
+    if (recoveries !== undefined && JSON.stringify(plan).includes('RecoverQuorum')) offers.push(JSON.stringify(plan));
+    return hasOperationSucceeded(env, 'go-on');
+  });
+  expect(offers).toEqual([]);
+});
+
 test('a policy that refuses requests of zero holds up no recovery', async () => {
   const { env, clusterID, doomed, operator, all } = await healthy();
   env.admit = (_, object) => {
