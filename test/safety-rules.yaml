@@ -11,6 +11,9 @@ test/unit/controllers/agent-pod/settings.test.ts:
   - a restore binds its volume only where the member can run
 test/unit/controllers/agent-pod/sidecars.test.ts:
   - a snapshot is verified only by the answer of the agent that compares the data
+test/unit/plugin/audit.test.ts:
+  - an audit calls nothing safe that it cannot read, or knows only from an old status
+  - a restore test counts only for what it has compared
 test/contract/crd/crd-previous-release.test.ts:
   - the rollback guide lists each TLS mode that the previous release would turn off
 test/contract/stores/store-s3.test.ts:

@@ -1,5 +1,6 @@
 // The list of all commands. Each is in a file in commands/.
 import type { Command, Invocation } from './command.ts';
+import { auditCommand } from './commands/audit.ts';
 import { backupsCommand } from './commands/backups.ts';
 import { checkCommand } from './commands/check.ts';
 import { connectCommand } from './commands/connect.ts';
@@ -30,7 +31,7 @@ import { usersCommand } from './commands/users.ts';
 import { versionCommand } from './commands/version.ts';
 import { readOperatorHeartbeats } from './operator.ts';
 import { isDryRun } from './output.ts';
-import { operatorAbsentMessage } from './status-screen.ts';
+import { operatorAbsentMessage } from './freshness.ts';
 
 /** Wraps a command that gives work to the operator, so that it says if no operator is there to do it. */
 const withOperatorCheck = (command: Command): Command => ({
@@ -44,7 +45,7 @@ const withOperatorCheck = (command: Command): Command => ({
 
 /** Prints a warning if no operator runs. Prints nothing if the user is not allowed to read Leases. */
 async function printIfNoOperator({ kubectl, say }: Invocation): Promise<void> {
-  const operators = await readOperatorHeartbeats(kubectl, []);
+  const operators = await readOperatorHeartbeats(kubectl, {});
   if (operators === undefined) return;
   const [operator = 'never'] = operators.values();
   const silent = operatorAbsentMessage({ now: Date.now(), operator });
@@ -54,6 +55,7 @@ async function printIfNoOperator({ kubectl, say }: Invocation): Promise<void> {
 /** All commands, in the order of the help. */
 export const commands: Readonly<Partial<Record<string, Command>>> = {
   status: statusCommand,
+  audit: auditCommand,
   connect: connectCommand,
   credentials: credentialsCommand,
   users: usersCommand,

@@ -1,5 +1,6 @@
 // The points in time to which a cluster can be restored, on one screen. Pure.
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../crd/schema/etcdsnapshot.ts';
 import type { BackupStatus } from '../crd/schema/history.ts';
 import { maxListedSpans } from '../crd/helpers/listed-spans.ts';
 import { printableParagraphs } from '../values/printable.ts';
@@ -9,15 +10,21 @@ import { parseTimeMs } from '../values/time.ts';
 import { pluginCommandFor, clusterDisplayKey } from './command.ts';
 import { isStillRecording } from './history-coverage.ts';
 import { formatLocalTime, formatLocalAndUTC, type LocalClock } from './recovery-target.ts';
+import { restoreTestsOf, type RestoreTest } from './restore-tests.ts';
 import { formatAge, wrapText } from './text.ts';
 
-export function historyScreen(cluster: EtcdCluster, clock: LocalClock): string {
+/** `snapshots`: those of the cluster's namespace. Undefined if the user cannot list them. */
+export function historyScreen(
+  cluster: EtcdCluster,
+  clock: LocalClock,
+  snapshots: readonly EtcdSnapshot[] | undefined,
+): string {
   const backup = cluster.status?.backup ?? {};
   const parts = [
     [`${clusterDisplayKey(cluster)}  ${headlineOf(backup)}`],
     formatTable([
       ...recoveryWindowRows(cluster, clock),
-      ...restoreTestRows(backup, clock),
+      ...restoreTestRows(restoreTestsOf(cluster, snapshots, clock.now)),
       ...backupProblemRows(cluster),
     ]),
     gapTable(backup, clock),
@@ -58,22 +65,10 @@ function recoveryWindowRows(cluster: EtcdCluster, clock: LocalClock): string[][]
 
 const describeSize = (quantity: string): string => describeBytes(wholeQuantity(quantity) ?? 0);
 
-function restoreTestRows({ from, trial }: BackupStatus, clock: LocalClock): string[][] {
-  if (trial === undefined)
-    return from === undefined
-      ? []
-      : [['RESTORE TEST', 'None yet. The first one follows the next run of a schedule with `verify: Restore`.']];
-  const { result, reason, message, time, lastSuccessTime } = trial;
-  const before =
-    lastSuccessTime === undefined
-      ? 'None has worked yet.'
-      : `The last one worked ${formatAgo(lastSuccessTime, clock)}.`;
-  const headline =
-    result === 'Succeeded'
-      ? `Worked ${formatAgo(time, clock)}.`
-      : `FAILED ${formatAgo(time, clock)}: ${reason}. ${before}`;
-  return [['RESTORE TEST', headline], ...wrapText(message, 90).map((line) => ['', line])];
-}
+const restoreTestRows = (tests: readonly RestoreTest[]): string[][] =>
+  tests
+    .flatMap(({ headline, detail }) => [headline, detail].flatMap((text) => wrapText(text, 90)))
+    .map((line, index) => [index === 0 ? 'RESTORE TEST' : '', line]);
 
 const formatAgo = (time: string, { now }: LocalClock): string => `${formatAge(now - parseTimeMs(time))} ago`;
 

@@ -3,11 +3,14 @@
 import { isObjectName } from '../crd/schema/patterns.ts';
 import { leaseKind, type Lease } from '../kube/objects.ts';
 import { namespaceLeaseName } from '../kube/sharding/namespace-leases.ts';
+import { observationAgesOf } from '../kube/sharding/observation-ages.ts';
 import { replicaOwning } from '../kube/sharding/shard-table.ts';
 import { tryParseJSON } from '../values/json.ts';
 import { namespaceOfKey, splitKey, joinKey } from '../values/object-key.ts';
 import { quoteIfUnusual } from '../values/sentence.ts';
+import { isOverdue, type NamespaceHeartbeat, type OperatorHeartbeat } from './freshness.ts';
 import { CliError, KubectlError, nameArgument, type Kubectl } from './kubectl.ts';
+import { tryListObjects, type ListScope } from './list.ts';
 import { formatAge } from './text.ts';
 
 /** Fetches the operator's page /explain or /observed for this cluster, `namespace/name`, through a port-forward. */
@@ -87,13 +90,6 @@ function holderOf({ metadata, spec }: Lease): string {
 /** When a Lease was last renewed, in milliseconds since the epoch. */
 const renewedAt = ({ spec }: Lease): number => Date.parse(spec?.renewTime ?? '');
 
-export interface OperatorHeartbeat {
-  /** Milliseconds since the epoch, to compare with the user's clock. */
-  readonly at: number;
-  /** After this time without another heartbeat, no operator works. In milliseconds. */
-  readonly patienceMs: number;
-}
-
 /**
  * When the replicas' Lease counts as abandoned. Each replica renews it every few seconds. Another replica takes over
  * after 15 s, and clocks differ.
@@ -105,20 +101,15 @@ const replicaLeaseTimeoutMs = 45_000;
  */
 const namespaceLeaseTimeoutMs = ({ spec }: Lease): number => 2_000 * Math.max(60, spec?.leaseDurationSeconds ?? 0);
 
-/**
- * When an operator was last at work in each namespace. Undefined if the user is not allowed to know that. `scope`: the
- * options that choose the namespaces.
- */
+/** When an operator was last at work in each namespace. Undefined if the user is not allowed to know that. */
 export async function readOperatorHeartbeats(
   kubectl: Kubectl,
-  scope: readonly string[],
-): Promise<ReadonlyMap<string, OperatorHeartbeat> | undefined> {
-  const selector = `--field-selector=metadata.name=${namespaceLeaseName}`;
-  const found = await undefinedIfKubectlFails(
-    kubectl.json<{ items: readonly Lease[] }>(['get', leaseKind.plural, selector, ...scope], { quiet: true }),
-  );
-  if (found === undefined) return undefined;
-  const installations = new Set(found.items.flatMap(({ spec }) => spec?.holderIdentity ?? []).filter(isLeaseKey));
+  scope: ListScope,
+): Promise<ReadonlyMap<string, NamespaceHeartbeat> | undefined> {
+  const fieldSelector = `metadata.name=${namespaceLeaseName}`;
+  const leases = await tryListObjects(kubectl, leaseKind, { ...scope, fieldSelector });
+  if (leases === undefined) return undefined;
+  const installations = new Set(leases.flatMap(({ spec }) => spec?.holderIdentity ?? []).filter(isLeaseKey));
   const leaders = new Map(
     await Promise.all(
       [...installations].map(
@@ -126,24 +117,21 @@ export async function readOperatorHeartbeats(
       ),
     ),
   );
-  const heartbeats = new Map(
-    found.items.map((lease) => {
-      const renewed = leaders.get(lease.spec?.holderIdentity ?? '');
-      const heartbeat: OperatorHeartbeat =
-        renewed === undefined
-          ? { at: renewedAt(lease), patienceMs: namespaceLeaseTimeoutMs(lease) }
-          : // Without a Lease of its replicas, the holder is no installation, and its duration means nothing.
-            {
-              at: renewedAt(renewed.spec?.renewTime === undefined ? lease : renewed),
-              patienceMs: replicaLeaseTimeoutMs,
-            };
-      return [lease.metadata?.namespace ?? '', heartbeat];
-    }),
-  );
-  const skewMs = await clockSkewMs(kubectl, [...heartbeats.values()]);
-  return new Map(
-    [...heartbeats].map(([namespace, { at, patienceMs }]) => [namespace, { at: at + skewMs, patienceMs }]),
-  );
+  const heartbeatIn = (lease: Lease, skewMs: number) =>
+    heartbeatOf(lease, leaders.get(lease.spec?.holderIdentity ?? ''), skewMs);
+  const times = leases.map((lease) => heartbeatIn(lease, 0)).flatMap((each) => [each, ...each.observations.values()]);
+  const skewMs = await clockSkewMs(kubectl, times);
+  return new Map(leases.map((lease) => [lease.metadata?.namespace ?? '', heartbeatIn(lease, skewMs)]));
+}
+
+/** `ofReplicas`: the Lease that the holder of the namespace's Lease names, if the user can read it. */
+function heartbeatOf(lease: Lease, ofReplicas: Lease | undefined, skewMs: number): Required<NamespaceHeartbeat> {
+  const own = { at: renewedAt(lease) + skewMs, patienceMs: namespaceLeaseTimeoutMs(lease) };
+  const observations = new Map([...observationAgesOf(lease)].map(([name, ms]) => [name, { ...own, at: own.at - ms }]));
+  if (ofReplicas === undefined) return { ...own, observations };
+  // Without a Lease of its replicas, the holder is no installation, and its duration means nothing.
+  const at = ofReplicas.spec?.renewTime === undefined ? own.at : renewedAt(ofReplicas) + skewMs;
+  return { at, patienceMs: replicaLeaseTimeoutMs, observations };
 }
 
 /**
@@ -151,7 +139,7 @@ export async function readOperatorHeartbeats(
  * Every user can create a SelfSubjectReview, which has the time of the server and is not stored.
  */
 async function clockSkewMs(kubectl: Kubectl, heartbeats: readonly OperatorHeartbeat[]): Promise<number> {
-  if (heartbeats.every(({ at, patienceMs }) => Date.now() - at <= patienceMs)) return 0;
+  if (!heartbeats.some((each) => isOverdue(each, Date.now()))) return 0;
   const review = tryParseJSON((await kubectl.tryRead(['auth', 'whoami', '--output=json'])) ?? '');
   const serverNow = Date.parse(Object(review).metadata?.creationTimestamp);
   return Number.isNaN(serverNow) ? 0 : Date.now() - serverNow;

@@ -1,5 +1,12 @@
 // Texts for a terminal. Pure.
 import { printable } from '../values/printable.ts';
+import type { Terminal } from './paint.ts';
+
+/** The most characters in a line of text. Longer lines are hard to read, also in a wide terminal. */
+const maxLineWidth = 96;
+
+export const textWidthOf = ({ width = 0 }: Terminal): number =>
+  width === 0 ? maxLineWidth : Math.min(width, maxLineWidth);
 
 /** The units of `formatAge` with their length in seconds, the largest first. */
 const ageUnits = [

@@ -68,10 +68,11 @@ const paint: Paint = (colour, text) => styleText(colour, text, { validateStream:
  */
 async function frameText(title: string, found: EtcdCluster, writer: Writer): Promise<string> {
   const written = formatWrites(await writer.attempts());
-  const now = Date.now();
+  // The recording does not read the Lease, so it leaves out the line on the last observation.
+  const screen = status(found, { now: Date.now(), paint }).replace(/^ +last observation unknown.*\n/m, '');
   return `${paint('bold', `# ${title}`)}
 $ kubectl etcdc status ${clusterName}
-${status(found, { now, paint })}
+${screen}
 ${paint('bold', 'CLIENT')}  ${written}`;
 }
 

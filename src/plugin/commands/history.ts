@@ -1,9 +1,13 @@
 // The command `history`: the points in time to which a cluster can be restored.
+import { etcdSnapshots } from '../../crd/kinds.ts';
 import { namedOrOnlyCluster, type Command } from '../command.ts';
 import { noHistoryMessage } from '../history-coverage.ts';
 import { historyScreen } from '../history-screen.ts';
 import { CliError } from '../kubectl.ts';
+import { tryListObjects } from '../list.ts';
+import { show } from '../output.ts';
 import { localZone } from '../recovery-target.ts';
+import { restoreTestsOf } from '../restore-tests.ts';
 import { showKeyHistory } from './keys.ts';
 
 export const historyCommand: Command = {
@@ -27,6 +31,9 @@ export const historyCommand: Command = {
     const cluster = await namedOrOnlyCluster(call);
     if (cluster.spec.backup?.history === undefined) throw new CliError(noHistoryMessage(cluster));
     if (typeof key === 'string') return showKeyHistory(call, cluster, key);
-    call.say(historyScreen(cluster, { now: Date.now(), zone: localZone }));
+    const snapshots = await tryListObjects(call.kubectl, etcdSnapshots, {});
+    const clock = { now: Date.now(), zone: localZone };
+    const data = { ...cluster.status?.backup, restoreTests: restoreTestsOf(cluster, snapshots, clock.now) };
+    show(call, data, () => historyScreen(cluster, clock, snapshots));
   },
 };

@@ -19,8 +19,9 @@ import {
 } from '../command.ts';
 import { historyScreen } from '../history-screen.ts';
 import { CliError, KubectlError, nameArgument, type Kubectl } from '../kubectl.ts';
+import { tryListObjects } from '../list.ts';
 import { localZone } from '../recovery-target.ts';
-import { fetchDebugPage, findOwningReplica } from '../operator.ts';
+import { fetchDebugPage, findOwningReplica, readOperatorHeartbeats } from '../operator.ts';
 import { statusScreen } from '../status-screen.ts';
 import { memberLogsArgs, recorderLogsArgs, recorderSelectorOf } from './logs.ts';
 import { listClusterUsers } from './users.ts';
@@ -59,7 +60,10 @@ function reportFilesOf({ kubectl }: Invocation, cluster: EtcdCluster): ReportFil
   const ask = (page: '/explain' | '/observed') => () => fetchDebugPage(kubectl, page, clusterDisplayKey(cluster));
   return {
     'plugin-version.txt': () => operatorVersion,
-    'status.txt': () => statusScreen(cluster, { now: Date.now() }),
+    'status.txt': async () => {
+      const operator = (await readOperatorHeartbeats(kubectl, {}))?.get(cluster.metadata?.namespace ?? '');
+      return statusScreen(cluster, { now: Date.now(), operator });
+    },
     'cluster.yaml': () => kubectl.read(['get', here, clusterResource, cluster.metadata?.name ?? '', '--output=yaml']),
     'tasks.yaml': () => kubectl.read(['get', here, tasks.join(), '--output=yaml']),
     'etcdusers.json': () => etcdUsersOf(kubectl, cluster),
@@ -78,7 +82,8 @@ function reportFilesOf({ kubectl }: Invocation, cluster: EtcdCluster): ReportFil
 function historyReportFiles(kubectl: Kubectl, cluster: EtcdCluster): ReportFiles {
   const logs = recorderLogsArgs(cluster, { tail: '2000' });
   return {
-    'history.txt': () => historyScreen(cluster, { now: Date.now(), zone: localZone }),
+    'history.txt': async () =>
+      historyScreen(cluster, { now: Date.now(), zone: localZone }, await tryListObjects(kubectl, etcdSnapshots, {})),
     'recorder.txt': () =>
       kubectl.read(['get', namespaceFlagOf(cluster), 'pods', recorderSelectorOf(cluster), '--output=wide']),
     'recorder.log': () => kubectl.read(logs),

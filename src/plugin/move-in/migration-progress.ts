@@ -49,11 +49,11 @@ function currentMigrationStep({ spec, status }: EtcdCluster): MigrationStep | un
  * The status screen's headline for a migration's standby cluster, instead of "no writes": clients use the source.
  * Undefined after the takeover.
  */
-export function standbyHeadline({ standby }: EtcdClusterStatus): string | undefined {
+export function standbyHeadline({ standby }: EtcdClusterStatus): { state: string; remark: string } | undefined {
   if (standby === undefined || standby.phase === 'TakenOver') return undefined;
   return ['Copying', 'Following'].includes(standby.phase)
-    ? 'IS A STANDBY, serves no client yet'
-    : 'SWITCHES, writes fail';
+    ? { state: 'IS A STANDBY', remark: 'serves no client yet' }
+    : { state: 'SWITCHES', remark: 'writes fail' };
 }
 
 /** The steps as a table with a heading. No lines for a cluster that is not in a migration. */

@@ -73,7 +73,7 @@ test('the holder of a Lease is no option of kubectl', async () => {
   await testEnv.put('EtcdCluster', 'blog/etcd', {});
   const lease = { metadata: { name: namespaceLeaseName }, spec: { holderIdentity: 'x/--help' } };
   await create('/apis/coordination.k8s.io/v1/namespaces/blog/leases', lease);
-  await expect(testEnv.etcdc('status', '-A')).resolves.toMatch(/^blog\/etcd .*\nshop\/etcd /);
+  await expect(testEnv.etcdc('status', '-A')).resolves.toMatch(/^CLUSTER .*\nblog\/etcd .*\n( {4}.*\n)*shop\/etcd /);
 });
 
 test('a status has no effect on the terminal', async () => {

@@ -122,7 +122,7 @@ describe('status', () => {
   test('lists the clusters if there are several', async () => {
     await running();
     await testEnv.create({}, 'other');
-    expect(await said('status')).toMatch(/^default\/etcd .*\ndefault\/other .*\n$/);
+    expect(await said('status')).toMatch(/^CLUSTER .*\ndefault\/etcd [^]*\ndefault\/other /);
   });
 
   test('names a cluster that does not exist', async () => {

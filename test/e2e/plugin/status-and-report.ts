@@ -10,6 +10,7 @@ import { buildPlugin, ownPlatform, writeScript } from '../../../tools/build/plug
 import { applyCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
+import { until } from '../../support/e2e/wait.ts';
 
 type Plugin = (...args: readonly string[]) => Promise<string>;
 
@@ -48,6 +49,12 @@ async function usePlugin(run: ScenarioRun, install: (folder: string) => Promise<
   await waitUntilSettled(run, 'etcd');
 
   says(await etcdc('status', 'etcd'), 'WORKS, can lose 1 more member', 'Nothing to do.');
+  says(await etcdc('status', 'etcd', '--latency'), 'LINEARIZABLE READ', 'entries');
+  await until('the Lease to say when the cluster was observed', async () => {
+    const seen = await etcdc('status', 'etcd');
+    return seen.includes('observed within the last') ? { is: true } : { seen };
+  });
+  says(await etcdc('audit', 'etcd'), 'Clients and peers must use TLS.', 'Nothing takes regular backups.', 'expires at');
   says(await etcdc('ctl', 'etcd', '--', 'put', '/customers/alice', 'likes-tea'), 'OK');
   says(await etcdc('logs', 'etcd', '--tail=-1'), '* info', 'ready to serve client requests');
   says(await etcdc('explain', 'etcd'), 'Rules, in order', 'Settled');

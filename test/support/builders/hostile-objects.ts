@@ -160,7 +160,7 @@ export class HostileKubectl extends Kubectl {
     // directory.
     if (args.includes('--all')) throw new CliError('kubectl has read a name as an option.');
     if (args.includes('pods')) return 'pod/shop-a\n';
-    return JSON.stringify(args.includes('leases') ? this.#lease(args) : this.#object(args));
+    return JSON.stringify(args.some((arg) => /(^|\/)leases/.test(arg)) ? this.#lease(args) : this.#object(args));
   }
 
   override async *lines(args: readonly string[]): AsyncGenerator<string> {
@@ -184,14 +184,14 @@ export class HostileKubectl extends Kubectl {
 
   /** Serves as one object, and as a list. */
   #object(args: readonly string[]): object {
-    const has = (start: string) => args.some((arg) => arg.startsWith(start));
+    const has = (start: string) => args.some((arg) => arg.replace(/^--raw=.*\//, '').startsWith(start));
     const shop = cluster(has('redirect') ? 'redirect' : 'shop');
     const answers = {
       apply: () => shop,
       create: () => ({ metadata: { namespace: 'prod', name: 'task' } }),
       etcdclusters: () => ({ ...shop, items: [shop, cluster('blog')] }),
       etcdusers: () => ({ ...user, items: [user] }),
-      etcdsnapshots: () => ({ spec: { clusterName: hostileText } }),
+      etcdsnapshots: () => ({ spec: { clusterName: hostileText }, items: [] }),
       etcdoperations: () => ({ status: this.#polls++ === 0 ? texts : finishedOperation }),
       logs: () => ({ inventory }),
       'pod/': () => finishedAgent,

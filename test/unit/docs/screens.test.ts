@@ -6,6 +6,8 @@ import { historyScreen } from '../../../src/plugin/history-screen.ts';
 import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
 import { statusScreen } from '../../../src/plugin/status-screen.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
+import { workingOperator } from '../../support/builders/heartbeats.ts';
+import { testedSnapshot } from '../../support/builders/tested-snapshot.ts';
 import { sceneOf } from '../../support/describe/play.ts';
 import { expectExample } from '../../support/documents/examples.ts';
 
@@ -51,10 +53,17 @@ test.each([
 test('docs/backups.md has the screen of a recovery window', () => {
   const message =
     'A restore replayed the writes from 2026-01-30T02:00:00Z to 2026-01-31T02:01:10Z (revision 912004). At revision 903518, the data had the same hash as the cluster.';
-  const trial = { time: '2026-01-31T02:04:00Z', result: 'Succeeded', reason: 'SameHash', message } as const;
+  const trial = {
+    time: '2026-01-31T02:04:00Z',
+    result: 'Succeeded',
+    reason: 'SameHash',
+    message,
+    comparedRevision: '903518',
+  } as const;
   const backup = { from: '2026-01-28T09:30:00Z', until: '2026-01-31T09:24:30Z', size: '1.2Gi', trial };
   const clock = { now: Date.parse('2026-01-31T09:25:00Z'), zone: () => 3_600_000 };
-  const screen = historyScreen({ ...cluster, status: { observedGeneration: 1, backup } }, clock);
+  const snapshot = testedSnapshot(cluster);
+  const screen = historyScreen({ ...cluster, status: { observedGeneration: 1, backup } }, clock, [snapshot]);
   expectExample('docs/backups.md', 'kubectl etcdc history etcd', screen);
 });
 
@@ -67,7 +76,7 @@ async function screenOf(title: string): Promise<string> {
   const renamed = JSON.stringify(await env.cluster())
     .replaceAll(/\bshop\b/g, 'etcd')
     .replaceAll(/\bprod\b/g, 'default');
-  return statusScreen(JSON.parse(renamed), { now: env.now });
+  return statusScreen(JSON.parse(renamed), { now: env.now, operator: workingOperator(env.now, 'etcd') });
 }
 
 test.each([

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { allShards, shardOf, shardTableAnnotations } from '../../../src/kube/sharding/shard-table.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { findOwningReplica, readOperatorHeartbeats } from '../../../src/plugin/operator.ts';
-import { operatorAbsentMessage } from '../../../src/plugin/status-screen.ts';
+import { operatorAbsentMessage } from '../../../src/plugin/freshness.ts';
 
 const leader = 'operator-a-0123abcd';
 const other = 'operator-b-4567abcd';
@@ -42,8 +42,8 @@ test('the holder of a namespace that is no installation counts as absent soon, w
       return Promise.resolve(isList ? JSON.stringify({ items: [{ metadata: { namespace: 'prod' }, spec }] }) : '');
     }
   }
-  const heartbeats = await readOperatorHeartbeats(new WithForeignLease([]), []);
-  expect(heartbeats?.get('prod')).toEqual({ at: Date.parse(spec.renewTime), patienceMs: 45_000 });
+  const heartbeats = await readOperatorHeartbeats(new WithForeignLease([]), {});
+  expect(heartbeats?.get('prod')).toMatchObject({ at: Date.parse(spec.renewTime), patienceMs: 45_000 });
 });
 
 /** A Kubernetes whose clock is an hour behind that of the user. */
@@ -66,7 +66,7 @@ class WithEarlierClock extends Kubectl {
 test('the clock of the API server decides whether the operator has stopped', async () => {
   const kubectl = new WithEarlierClock([]);
   const message = async () => {
-    const operator = (await readOperatorHeartbeats(kubectl, []))?.get('prod');
+    const operator = (await readOperatorHeartbeats(kubectl, {}))?.get('prod');
     return operatorAbsentMessage({ now: Date.now(), operator });
   };
   expect(await message()).toBeUndefined();

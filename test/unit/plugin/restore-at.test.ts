@@ -10,6 +10,7 @@ import { historyScreen } from '../../../src/plugin/history-screen.ts';
 import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
 import { parseRecoveryTarget } from '../../../src/plugin/recovery-target.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
+import { testedSnapshot } from '../../support/builders/tested-snapshot.ts';
 
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
 const backup: BackupStatus = {
@@ -22,6 +23,7 @@ const backup: BackupStatus = {
     time: '2026-01-31T01:04:00Z',
     result: 'Succeeded',
     reason: 'SameHash',
+    comparedRevision: '903518',
     message:
       'A restore replayed the writes from 2026-01-30T01:00:00Z to 2026-01-31T01:01:10Z (revision 912004). At revision 903518, the data had the same hash as the cluster.',
   },
@@ -52,7 +54,7 @@ describe('a time', () => {
   test('from before a downgrade names the version that restores it', () => {
     const newerVersions = [{ from: '2026-01-27T00:00:00Z', until: '2026-01-28T09:29:59Z', version: '3.6' }];
     expect(why('2026-01-27 12:00', { ...backup, newerVersions })).toContain('etcd 3.6 or newer');
-    expect(historyScreen(shopWith({ ...backup, newerVersions }), clock)).toContain('etcd 3.6 or newer');
+    expect(historyScreen(shopWith({ ...backup, newerVersions }), clock, [])).toContain('etcd 3.6 or newer');
   });
 
   test('after `until` is accepted while the recorder is on time', () => {
@@ -62,24 +64,25 @@ describe('a time', () => {
 });
 
 test('the documents show the real screen', () => {
-  expect(readFileSync('docs/point-in-time-recovery.md', 'utf8')).toContain(historyScreen(shopWith(), clock));
+  const screen = historyScreen(shopWith(), clock, [testedSnapshot(shopWith())]);
+  expect(readFileSync('docs/point-in-time-recovery.md', 'utf8')).toContain(screen);
 });
 
 test('the example for a young history is inside of it', () => {
   const young = { from: '2026-01-31T09:22:00Z', until: '2026-01-31T09:24:30Z' };
-  expect(historyScreen(shopWith(young), clock)).toContain('NEW --at newest\n');
-  expect(historyScreen(shopWith(young), clock)).toContain("--at '2026-01-31 10:22:00 +01:00'");
+  expect(historyScreen(shopWith(young), clock, [])).toContain('NEW --at newest\n');
+  expect(historyScreen(shopWith(young), clock, [])).toContain("--at '2026-01-31 10:22:00 +01:00'");
 });
 
 test('a small history has a size with a unit', () => {
-  expect(historyScreen(shopWith({ ...backup, size: '532' }), clock)).toContain('532 bytes without');
+  expect(historyScreen(shopWith({ ...backup, size: '532' }), clock, [])).toContain('532 bytes without');
 });
 
 test('a failed trial stands out, with its cause and with the last success', () => {
   const failure = { result: 'Failed', reason: 'SnapshotDamaged', message: 'A segment is damaged.' } as const;
   const trial = { ...failure, time: '2026-01-31T09:20:00Z', lastSuccessTime: '2026-01-30T09:00:00Z' };
-  expect(historyScreen(shopWith({ ...backup, trial }), clock)).toContain(
-    'RESTORE TEST  FAILED 5m ago: SnapshotDamaged. The last one worked 1d ago.\n              A segment is damaged.\n',
+  expect(historyScreen(shopWith({ ...backup, trial }), clock, [])).toMatch(
+    /FAILED 5m ago: SnapshotDamaged\. The last one without an error was 1d\s+ago\.\n +A segment is damaged\./,
   );
 });
 
@@ -196,5 +199,5 @@ test('history names the field that a cluster lacks, and says when nothing can be
   const namespace = new Namespace(shopWith({}), blog);
   await expect(namespace.run('history', ['blog'])).rejects.toThrow('set spec.backup.history');
   await namespace.run('history', ['shop']);
-  expect(namespace.said).toEqual(['prod/shop  Nothing can be restored yet.\n']);
+  expect(namespace.said).toEqual([expect.stringMatching(/^prod\/shop {2}Nothing can be restored yet\.\n/)]);
 });

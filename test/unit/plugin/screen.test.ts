@@ -5,14 +5,15 @@ import { join } from 'node:path';
 import { styleText } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { annotations } from '../../../src/crd/labels.ts';
-import type { OperatorHeartbeat } from '../../../src/plugin/operator.ts';
 import type { Paint } from '../../../src/plugin/paint.ts';
-import { overviewScreen, statusScreen } from '../../../src/plugin/status-screen.ts';
+import { statusScreen } from '../../../src/plugin/status-screen.ts';
+import { overviewScreen } from '../../../src/plugin/status/overview.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { renderSvg } from '../../../tools/site/terminal.ts';
+import { workingOperator as working } from '../../support/builders/heartbeats.ts';
 import { sceneOf } from '../../support/describe/play.ts';
 import type { Scene } from '../../support/describe/scene.ts';
-import { withRecommendedPatch } from '../../support/documents/examples.ts';
+import { expectExample, withRecommendedPatch } from '../../support/documents/examples.ts';
 import { expectGolden } from '../../support/golden-files.ts';
 
 const folder = join(import.meta.dirname, '../../fixtures/status');
@@ -39,8 +40,6 @@ const fileOf = (title: string): string => `${title.toLowerCase().replace(/[^a-z]
 const textOf = async ({ env }: Scene, paint?: Paint): Promise<string> =>
   statusScreen(await env.cluster(), { now: env.now, operator: working(env.now), ...(paint && { paint }) });
 
-const working = (at: number): OperatorHeartbeat => ({ at, patienceMs: 45_000 });
-
 const colours: Paint = (colour, text) => styleText(colour, text, { validateStream: false });
 
 describe('the screen', () => {
@@ -60,7 +59,7 @@ describe('the screen', () => {
     expect(statusScreen(cluster, old)).toContain('shop  UNKNOWN: no operator has worked here for 10m.\n');
     expect(statusScreen(cluster, old)).toContain('OLD   All that follows is from before.');
     expect(statusScreen(cluster, old)).not.toContain('Nothing to do.');
-    expect(overviewScreen([cluster], () => old)).toContain('shop  UNKNOWN: no operator has worked here for 10m.\n');
+    expect(overviewScreen([{ cluster, ...old }])).toMatch(/shop +UNKNOWN .*\n +No operator has worked here for 10m\./);
     expect(statusScreen(cluster, { now, operator: working(now - 40_000) })).not.toContain('OLD');
     expect(statusScreen(cluster, { now })).not.toContain('OLD');
     const edited = { ...cluster, metadata: { ...cluster.metadata, generation: 9 } };
@@ -105,7 +104,10 @@ describe('the screen', () => {
       each.type === 'Ready' ? { ...each, type: 'BackedUp', status: 'False' as const, message: 'No PVC.' } : each,
     );
     expect(
-      statusScreen({ ...cluster, status: { observedGeneration: 1, ...status, conditions } }, { now: env.now }),
+      statusScreen(
+        { ...cluster, status: { observedGeneration: 1, ...status, conditions } },
+        { now: env.now + 600_000 },
+      ),
     ).toContain('ALSO  No PVC.\nYOU   If the backups stay behind, fix what ALSO names.\n');
   });
 
@@ -122,14 +124,28 @@ describe('the screen', () => {
     const { now } = scene.env;
     const text = statusScreen(cluster, { now, width: 70 });
     expect(text.split('\n').filter((line) => line.length > 70 && !line.includes('`'))).toEqual([]);
-    expect(statusScreen(cluster, { now, width: 0 })).toBe(await textOf(scene));
+    expect(statusScreen(cluster, { now, operator: working(now), width: 0 })).toBe(await textOf(scene));
   });
 
-  test('several clusters have one line each, and what the user must do', async () => {
+  test('several clusters have one line each, and each action after its problem', async () => {
     const clusters = await Promise.all(
-      ['nothing happens', 'volumes cannot grow'].map(async (title) => (await sceneOf(title)).env.cluster()),
+      ['nothing happens', 'volumes cannot grow', 'two of three are down'].map(async (title) => {
+        const { env } = await sceneOf(title);
+        return { cluster: await env.cluster(), now: env.now, operator: working(env.now) };
+      }),
     );
-    expect(overviewScreen(clusters, () => ({ now: 0 }))).toMatchSnapshot();
+    expect(overviewScreen(clusters)).toMatchSnapshot();
+  });
+
+  test('docs/plugin.md has the overview', async () => {
+    const clusters = await Promise.all(
+      Object.entries({ blog: 'nothing happens', shop: 'volumes cannot grow' }).map(async ([name, title]) => {
+        const { env } = await sceneOf(title);
+        const cluster = JSON.parse(JSON.stringify(await env.cluster()).replaceAll(/\bshop\b/g, name));
+        return { cluster, now: env.now, operator: working(env.now, name) };
+      }),
+    );
+    expectExample('docs/plugin.md', 'kubectl etcdc status -A', overviewScreen(clusters));
   });
 
   test('is the one in docs/plugin.md, and in the picture', async () => {

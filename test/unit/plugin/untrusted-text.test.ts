@@ -47,6 +47,7 @@ async function run(line: string, options: Invocation['options'] = {}, more: Part
 const showing: readonly (readonly [string, Invocation['options']])[] = [
   ['status shop', {}],
   ['status', { 'all-namespaces': true }],
+  ['audit shop', {}],
   ['connect cluster/shop', {}],
   ['connect user/api', {}],
   ['users shop', {}],

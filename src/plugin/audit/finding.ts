@@ -1,0 +1,60 @@
+// The input and the result of one check of an audit. Pure.
+import type { EtcdCluster, PlanStatus } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import { maxAlsoEntries } from '../../crd/helpers/also-limit.ts';
+import type { ClusterInContext } from '../read-clusters.ts';
+
+export interface AuditInput extends ClusterInContext {
+  /** They can include those of other clusters. Undefined if the user cannot list them. */
+  readonly snapshots: readonly EtcdSnapshot[] | undefined;
+}
+
+/**
+ * The worst first. `Unsafe`: data is exposed, or can be lost for good. `Weak`: a further protection is missing.
+ * `Unknown`: the plugin lacks the evidence, which never counts as safe.
+ */
+export const verdicts = ['Unsafe', 'Unknown', 'Weak', 'OK'] as const;
+export type Verdict = (typeof verdicts)[number];
+
+export const worstOf = (all: readonly Verdict[]): Verdict => verdicts.find((each) => all.includes(each)) ?? 'OK';
+
+export interface Finding {
+  readonly verdict: Verdict;
+  /** A word or two, for a cell of a table. */
+  readonly value: string;
+  /** Sentences. */
+  readonly details: readonly string[];
+  readonly fix?: string | undefined;
+}
+
+export const unknown = (why: string, fix?: string): Finding => ({
+  verdict: 'Unknown',
+  value: '?',
+  details: [why],
+  fix,
+});
+
+type Reported = Pick<PlanStatus, 'message' | 'action'>;
+
+/** The first wait or warning in the status that has one of these reasons. */
+export function reportedOf({ status }: EtcdCluster, ...reasons: readonly string[]): Reported | undefined {
+  return [status?.plan, ...(status?.plan?.also ?? [])].find((each) => reasons.includes(each?.reason ?? ''));
+}
+
+export const findingOf = (verdict: Verdict, value: string, { message, action }: Reported): Finding => ({
+  verdict,
+  value,
+  details: [message],
+  fix: action,
+});
+
+/** A finding that rests on the absence of a warning. That proves nothing while the list of warnings is full. */
+export const unlessWarningsAreCut = ({ status }: EtcdCluster, finding: Finding): Finding =>
+  (status?.plan?.also?.length ?? 0) < maxAlsoEntries
+    ? finding
+    : {
+        verdict: 'Unknown',
+        value: finding.value,
+        details: [...finding.details, 'The status has no room for a warning about this.'],
+        fix: 'End the warnings that `kubectl etcdc status` shows.',
+      };
