@@ -1,9 +1,10 @@
 // Runs an agent as the operator's image does: the same bundle, and the same Node.js settings.
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { taskVariable, type AgentAnswer, type AgentTask } from '../../src/agent/protocol/task.ts';
 import { pidOf } from '../../test/support/environments/freeze.ts';
 import { operatorSettings } from '../build/operator-image.ts';
@@ -79,4 +80,11 @@ export async function cpuSeconds(pid: number, of: 'itself' | 'ended children' = 
   const fields = (await readFile(`/proc/${pid}/stat`, 'utf8')).replace(/^.*\) /s, '').split(' ');
   const [user, system] = fields.slice(of === 'itself' ? 11 : 13);
   return (Number(user) + Number(system)) / 100;
+}
+
+/** Runs a program to its end, and resolves to its CPU time, with that of its children. */
+export async function cpuSecondsOf(program: string, ...args: readonly string[]): Promise<number> {
+  const before = await cpuSeconds(process.pid, 'ended children');
+  await promisify(execFile)(program, args, { maxBuffer: Infinity });
+  return (await cpuSeconds(process.pid, 'ended children')) - before;
 }

@@ -26,6 +26,7 @@ import { measureSnapshot } from './snapshot.ts';
 import { measureStandby } from './standby.ts';
 import { measureStarts } from './starts.ts';
 import type { LocalEnv } from './run.ts';
+import { measurePlugin } from './plugin.ts';
 import { measureUsage } from './usage.ts';
 import { measureUsers } from './users.ts';
 import { measureWAL } from './wal.ts';
@@ -54,6 +55,7 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
   const all: Figures[] = [];
   await measureEach(names, report, async (name) => {
     if (name === 'usage') return report(formatTables([{ amounts: await measureUsage(options, report) }]));
+    if (name === 'plugin') return report(formatTables([{ amounts: await measurePlugin(report) }]));
     if (name === 'lifecycle') return measureLifecycle(env.get, options, report);
     if (name === 'release') return measureRelease(await env.get(), options, report);
     if (name === 'restores') return measureRestores(await env.get(), options, report);
@@ -93,7 +95,7 @@ function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): numb
 
 /** Runs one benchmark that takes no option but a count, and resolves to its figures. */
 async function runBenchmark(
-  name: Exclude<Benchmark, 'release' | 'restores' | 'starts' | 'fleet' | 'degraded' | 'usage' | 'lifecycle'>,
+  name: Exclude<Benchmark, 'release' | 'restores' | 'starts' | 'fleet' | 'degraded' | 'usage' | 'plugin' | 'lifecycle'>,
   env: GetEnv,
   times: number,
   report: Report,

@@ -49,6 +49,7 @@ Benchmarks
   standby             a standby follows under 500 writes a second, and takes over. Only with --only
   large               agents under mass deletes, large values and many leases. Only with --only
   degraded            how long clients suffer from a slow, stuck or cut-off member. Only with --only
+  plugin              CPU of status -A and audit -A for 1,000 clusters. Only with --only
   usage               CPU, memory and write pauses of a usage analysis. Only with --only
   wal                 what the frequent raft snapshots of a small volume cost. Only with --only
   age                 what agents cost with a backup of 30 and of 300 days. Only with --only

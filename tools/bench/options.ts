@@ -31,6 +31,7 @@ const allBenchmarks = [
   'large',
   'degraded',
   'usage',
+  'plugin',
   'wal',
   'age',
   'lifecycle',

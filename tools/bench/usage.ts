@@ -1,17 +1,15 @@
 // The benchmark `usage`: what the analysis of a file and of a member costs. As processes, without Kubernetes.
-import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { BulkClient } from '../../test/support/environments/bulk-client.ts';
 import { realEtcd } from '../../test/support/environments/etcd.ts';
 import { usageTaskFor } from '../../test/support/environments/usage.ts';
 import { ensureBinaries } from '../build/binaries.ts';
 import { bundleOperator } from '../build/bundle.ts';
 import { bundlePlugin } from '../build/plugin.ts';
-import { cpuSeconds, runAgent } from './agent.ts';
+import { cpuSecondsOf, runAgent } from './agent.ts';
 import { agentLimitMB, singleMeasurement, smallKeys } from './large/shared.ts';
 import type { BenchOptions } from './options.ts';
 import type { Measurement } from './page.ts';
@@ -80,11 +78,4 @@ async function longestWriteMs(client: BulkClient, work: Promise<unknown>): Promi
     longest = Math.max(longest, performance.now() - startedAt);
   }
   return longest;
-}
-
-/** Runs a program to its end, and resolves to its CPU time. */
-async function cpuSecondsOf(program: string, ...args: readonly string[]): Promise<number> {
-  const before = await cpuSeconds(process.pid, 'ended children');
-  await promisify(execFile)(program, args);
-  return (await cpuSeconds(process.pid, 'ended children')) - before;
 }
