@@ -3,6 +3,7 @@
 // sends.
 // Danger avoided: logins in a loop. Each costs etcd a bcrypt and a write to its log.
 import { EtcdError } from '../errors.ts';
+import { passwordHintOf } from '../values/password.ts';
 import type { EtcdCredentials } from './credentials.ts';
 import { toEtcdError } from './grpc-errors.ts';
 
@@ -20,6 +21,21 @@ export interface Authenticator {
   logins(): Promise<readonly EtcdCredentials[]>;
   /** Returns the token. Undefined: the password is wrong, or its user lacks the role root. */
   logIn(login: EtcdCredentials): Promise<string | undefined>;
+}
+
+/** etcd has refused each of these logins: the password is wrong, or its user lacks the role root. */
+export class LoginRefusedError extends EtcdError {
+  /** The likely cause, as a sentence. */
+  readonly hint: string | undefined;
+
+  constructor(logins: readonly EtcdCredentials[]) {
+    const [hint] = logins.flatMap(
+      ({ user, password }) => passwordHintOf(Buffer.from(password).toString('base64'), `The password of ${user}`) ?? [],
+    );
+    const message = `etcd asks for a user, and refuses the login of ${logins[0]?.user ?? ''}`;
+    super('UserRequired', hint === undefined ? message : `${message}. ${hint.replace(/\.$/, '')}`);
+    this.hint = hint;
+  }
 }
 
 /** For this long, a password that etcd has refused is not sent again. */
@@ -83,9 +99,8 @@ export class AuthSession {
       this.#newest = { token, clusterID: authenticator.clusterID };
       return token;
     }
-    const [first] = all;
-    const why = first === undefined ? 'there is no password' : `refuses the login of ${first.user}`;
-    throw new EtcdError('UserRequired', `etcd asks for a user, and ${why}`);
+    if (all.length > 0) throw new LoginRefusedError(all);
+    throw new EtcdError('UserRequired', 'etcd asks for a user, and there is no password');
   }
 
   async #tryLogin(login: EtcdCredentials, authenticator: Authenticator): Promise<string | undefined> {

@@ -20,6 +20,29 @@ export function passwordFlawsOf(encoded: string): readonly PasswordFlaw[] {
   ];
 }
 
+/**
+ * A sentence on what a terminal does not show of a password, and what is therefore the likely cause of its refusal.
+ * Undefined if there is nothing. It has no character of the password, nor its length.
+ */
+export function passwordHintOf(encoded: string, subject = 'The password'): string | undefined {
+  // UTF-16 starts with its byte order mark, or has a zero in each ASCII character.
+  const isUTF16 = /^(?:\xFF\xFE|\xFE\xFF|[^\0]\0[^\0]\0|\0[^\0]\0[^\0])/.test(atob(encoded));
+  const text = decodeUTF8(encoded) ?? '';
+  const found = isUTF16 ? 'is in UTF-16' : invisibleCharacters.find(([pattern]) => pattern.test(text))?.[1];
+  return found && `${subject} ${found}, which a terminal does not show.`;
+}
+
+/** The first match counts. */
+const invisibleCharacters: readonly (readonly [RegExp, string])[] = [
+  [/^\uFEFF/, 'starts with a byte order mark'],
+  [/\r\n$/, 'ends with a line break (CR LF)'],
+  [/\n$/, 'ends with a line break'],
+  [/\r$/, 'ends with a carriage return'],
+  [/\s$/, 'ends with white space'],
+  [/^\s/, 'starts with white space'],
+  [/(?! )[\p{Cc}\p{Cf}\p{Z}]/u, 'has a control or spacing character'],
+];
+
 /** Decodes a password from base64. Undefined if it is empty or not UTF-8. */
 export const decodePassword = (encoded: string): string | undefined =>
   passwordFlawsOf(encoded).includes('Empty') ? undefined : decodeUTF8(encoded);

@@ -1,5 +1,6 @@
 // What keeps the feeder from feeding, as errors with the cause that the state names.
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
+import { LoginRefusedError } from '../../etcd/login.ts';
 import { truncate } from '../../values/sentence.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import type { ManualHaltCause, ReseedCause, FeederErrorCause } from '../protocol/feed-task.ts';
@@ -75,12 +76,11 @@ export function toSourceError(error: unknown): FeederError {
   const { code, message } = toEtcdError('The source', error);
   if (code === 'NoLeader') return new RetryableError('SourceHasNoLeader', 'The source has no leader.');
   if (code === 'DeadlineExceeded') return new RetryableError('SourceBusy', 'The source does not answer in time.');
-  if (message.includes('refuses the login')) {
+  if (error instanceof LoginRefusedError) {
     const advice = `Correct ${endpointsField('username')} or ${endpointsField('passwordSecret')}.`;
-    return new RetryableError(
-      'LoginRefused',
-      `The source refuses the password, or its user lacks the role root. ${advice}`,
-    );
+    const cause =
+      error.hint === undefined ? 'the password, or its user lacks the role root.' : `the login. ${error.hint}`;
+    return new RetryableError('LoginRefused', `The source refuses ${cause} ${advice}`);
   }
   if (code === 'UserRequired')
     return new RetryableError(

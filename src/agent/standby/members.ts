@@ -7,8 +7,7 @@ import { EtcdConnection } from '../../etcd/connection.ts';
 import type { ClientIdentity, EtcdCredentials } from '../../etcd/credentials.ts';
 import { toHex } from '../../etcd/endpoint.ts';
 import { KV, Maintenance, type RangeRequest, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
-import { toEtcdError } from '../../etcd/grpc-errors.ts';
-import { AuthSession } from '../../etcd/login.ts';
+import { AuthSession, LoginRefusedError } from '../../etcd/login.ts';
 import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { memberCallTimeoutMs, MemberConnection } from '../history/follow/member-connection.ts';
@@ -328,7 +327,7 @@ export class StandbyMembers implements Disposable {
   }
 
   async #classifyError(error: unknown, { name }: TrackedMember): Promise<FeederError> {
-    if (!toEtcdError(name, error).message.includes('refuses the login')) return toMemberError(error, name);
+    if (!(error instanceof LoginRefusedError)) return toMemberError(error, name);
     // The next entry can give the members a password that they have refused.
     if (this.#hasAuthenticated) this.#session.reset();
     // Otherwise the feeder knows only the password that the source accepts now.

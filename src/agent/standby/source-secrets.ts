@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { secureContextOf, type ClientIdentity, type EtcdCredentials } from '../../etcd/credentials.ts';
 import { identityPaths } from '../../etcd/tls-arguments.ts';
 import { certificatesForOpenSSL, keyForOpenSSL } from '../../pki/files.ts';
-import { decodePassword } from '../../values/password.ts';
+import { decodePassword, passwordHintOf } from '../../values/password.ts';
 import { feederFolders, sourcePasswordFile, type FeedTask } from '../protocol/feed-task.ts';
 import { endpointsField, RetryableError } from './errors.ts';
 
@@ -20,8 +20,8 @@ async function readFileOrEmpty(path: string, unreadable: (why: string) => Retrya
   }
 }
 
-const passwordMissingError = (why: string): RetryableError =>
-  new RetryableError('PasswordMissing', `The Secret in ${endpointsField('passwordSecret')} ${why}.`);
+const passwordMissingError = (why: string, hint = ''): RetryableError =>
+  new RetryableError('PasswordMissing', `The Secret in ${endpointsField('passwordSecret')} ${why}. ${hint}`.trimEnd());
 
 const tlsSecretError = (why: string): RetryableError =>
   new RetryableError('TLSSecretUnusable', `The Secret in ${endpointsField('tlsSecret')} ${why}.`);
@@ -54,7 +54,9 @@ export async function readSourceIdentity({ hasTLS }: FeedTask['source'], root: s
 
 export async function readSourceCredentials(user: string, root: string): Promise<readonly EtcdCredentials[]> {
   const file = await readFileOrEmpty(join(root, feederFolders.password, sourcePasswordFile), passwordMissingError);
-  const password = decodePassword(file.toString('base64'));
+  const encoded = file.toString('base64');
+  const password = decodePassword(encoded);
   if (password !== undefined) return [{ user, password }];
-  throw passwordMissingError('does not exist, or has no password under this key');
+  const hint = passwordHintOf(encoded, 'Its value');
+  throw passwordMissingError(`${hint === undefined ? 'does not exist, or ' : ''}has no password under this key`, hint);
 }

@@ -142,6 +142,8 @@ test('each mistake with the password gets its cause, and no state has a secret',
   await move.mount(feederFolders.password, { password: 'mistyped' });
   await named(move, 'LoginRefused', 'passwordSecret');
   expect(JSON.stringify(await move.state())).not.toContain('mistyped');
+  await move.mount(feederFolders.password, { password: 'root\r\n' });
+  await named(move, 'LoginRefused', 'The password of root ends with a line break (CR LF)');
   await move.mount(feederFolders.password, { password: 'root' });
   await works(move);
 });

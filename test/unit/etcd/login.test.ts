@@ -22,3 +22,14 @@ test.each([
     await expect(visit.send(door, refuse)).rejects.toMatchObject({ code: 'Unavailable' });
   expect(logins).toBe(2);
 });
+
+test('a refused login names what a terminal does not show, also of the fallback password', async () => {
+  const logins = [
+    { user: '_operator', password: 'random' },
+    { user: 'root', password: 'secret\r', isStandIn: true },
+  ];
+  const door: Authenticator = { clusterID: 1n, logins: async () => logins, logIn: async () => undefined };
+  await expect(new MemberSession(new AuthSession()).send(door, refuse)).rejects.toThrow(
+    'refuses the login of _operator. The password of root ends with a carriage return',
+  );
+});

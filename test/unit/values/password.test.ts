@@ -1,7 +1,9 @@
 // The password in a Secret.
 import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import {
   passwordFlawsOf,
+  passwordHintOf,
   decodePassword,
   withoutFinalLineBreak,
   type PasswordFlaw,
@@ -28,4 +30,32 @@ test.each([
   ['a\r', 'a\r'],
 ])('without its final line break, %j is %j', (content, password) => {
   expect(withoutFinalLineBreak(base64(content))).toBe(base64(password));
+});
+
+test.each<[string, string | Buffer, string]>([
+  ['echo', 'secret\n', 'ends with a line break'],
+  ['a file from Windows', 'secret\r\n', 'ends with a line break (CR LF)'],
+  ['such a file through $(cat)', 'secret\r', 'ends with a carriage return'],
+  ['echo of cmd.exe', 'secret ', 'ends with white space'],
+  ['a pasted value', '\tsecret', 'starts with white space'],
+  ['Notepad', '\uFEFFsecret', 'starts with a byte order mark'],
+  ['> of PowerShell', Buffer.from('\uFEFFsecret\r\n', 'utf16le'), 'is in UTF-16'],
+  ['UTF-16 without a mark', Buffer.from('secret', 'utf16le').swap16(), 'is in UTF-16'],
+  ['a web page', 'sec\u200Bret', 'has a control or spacing character'],
+  ['base64 that wraps its lines', 'sec\nret', 'has a control or spacing character'],
+])('the hint names what %s leaves in a password', (_, content, words) => {
+  expect(passwordHintOf(base64(content))).toBe(`The password ${words}, which a terminal does not show.`);
+});
+
+test.each(['', 'secret', 'two words', 'pässwört😀'])('%j has no hint', (content) => {
+  expect(passwordHintOf(base64(content))).toBeUndefined();
+});
+
+test('a hint does not depend on the visible characters', async () => {
+  const visible = fc.stringMatching(/^[!-~]{1,40}$/);
+  const invisible = fc.constantFrom('', ' ', '\n', '\r\n', '\uFEFF', '\u00A0');
+  const property = fc.property(invisible, visible, invisible, (before, text, after) => {
+    expect(passwordHintOf(base64(before + text + after))).toBe(passwordHintOf(base64(`${before}x${after}`)));
+  });
+  await fc.assert(property, { seed: 1 });
 });

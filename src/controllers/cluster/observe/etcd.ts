@@ -6,7 +6,7 @@ import type { Endpoint, Etcd, JoinProgress, MemberMetrics } from '../../../etcd/
 import { orAbsent } from '../../../kube/absent.ts';
 import { secretKind } from '../../../kube/objects.ts';
 import { deepEqual } from '../../../values/deep-equal.ts';
-import { passwordFlawsOf } from '../../../values/password.ts';
+import { passwordFlawsOf, passwordHintOf } from '../../../values/password.ts';
 import { formatList } from '../../../values/sentence.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { authNames, hasUsers, usersWithPasswordSecret } from '../assess/auth/auth.ts';
@@ -213,7 +213,9 @@ async function queryWithoutUser(etcd: Etcd, asked: MemberTarget, refused: Member
   try {
     const { status, members } = await etcd.withoutUser(toEtcdEndpoint(asked));
     const list = { from: name, leads: status.leader === status.header.memberID, members: members.map(toListedMember) };
-    return { name, answer: { ...answerOfStatus(status), linearizable: true, asksForUser: true }, list };
+    const { passwordHint } = refused.answer;
+    const refusal = { asksForUser: true, ...(passwordHint !== undefined && { passwordHint }) } as const;
+    return { name, answer: { ...answerOfStatus(status), linearizable: true, ...refusal }, list };
   } catch {
     return refused;
   }
@@ -360,7 +362,10 @@ function memberForAuthQuery(asked: readonly MemberTarget[], o: AuthInputs): Memb
 }
 
 /** Reads the password Secrets of `spec.auth`, and returns only their versions and flaws, never the passwords. */
-async function readPasswordVersions({ kube }: Sources, o: AuthInputs): Promise<Pick<AuthFacts, 'passwords' | 'flaws'>> {
+async function readPasswordVersions(
+  { kube }: Sources,
+  o: AuthInputs,
+): Promise<Pick<AuthFacts, 'passwords' | 'flaws' | 'hints'>> {
   const { namespace = '' } = o.cluster.metadata ?? {};
   // For a name such as `a/b`, Kubernetes answers with an error, which would end the whole observation.
   const logins = usersWithPasswordSecret(o).filter(({ secret }) => isSecretName(secret.name));
@@ -370,11 +375,13 @@ async function readPasswordVersions({ kube }: Sources, o: AuthInputs): Promise<P
       if (found === undefined) return [];
       const value = secretValue(found, secret.key);
       const flaws = value === undefined ? [] : passwordFlawsOf(value);
-      return [{ name: nameOfPassword(secret), version: passwordVersion(found, secret.key), flaws }];
+      const hint = passwordHintOf(value ?? '', 'Its value');
+      return [{ name: nameOfPassword(secret), version: passwordVersion(found, secret.key), flaws, hint }];
     }),
   );
   return {
     passwords: Object.fromEntries(all.flat().map(({ name, version }) => [name, version])),
     flaws: Object.fromEntries(all.flat().map(({ name, flaws }) => [name, flaws])),
+    hints: Object.fromEntries(all.flat().flatMap(({ name, hint }) => (hint === undefined ? [] : [[name, hint]]))),
   };
 }

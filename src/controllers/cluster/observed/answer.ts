@@ -8,6 +8,7 @@ import type {
   MemberListEntry as EtcdMember,
   EtcdStatus,
 } from '../../../etcd/etcd.ts';
+import { LoginRefusedError } from '../../../etcd/login.ts';
 import type { Latency } from './degraded.ts';
 
 export interface AlarmFacts {
@@ -29,6 +30,8 @@ export type MemberAnswer =
       readonly withoutCertificate?: true;
       /** Authentication is on in etcd, and the operator has no user. */
       readonly asksForUser?: true;
+      /** The likely cause, if etcd has refused a password. */
+      readonly passwordHint?: string;
       /** The member gives unused space of its database back to the disk. It votes meanwhile, and answers no client. */
       readonly defragmenting?: true;
       /** The member runs and has its data, but there is no leader. */
@@ -82,6 +85,7 @@ export type MemberAnswer =
       /** etcd refuses the password of the operator. An earlier one, or that of root, has let the operator in. */
       readonly isStandIn?: true;
       readonly asksForUser?: true;
+      readonly passwordHint?: string;
       /** Members with a live raft connection to this one, in hex. Read only if a decision can depend on them. */
       readonly activePeers?: readonly string[];
       /** By peer (hex): the number of probe results that etcd has read. See assess/connections.ts. */
@@ -128,7 +132,10 @@ export type AnswerMetrics = Pick<
   | 'raft'
 >;
 /** The fields of a member's answer that say whether a linearizable read has succeeded. */
-type LinearizableReadFields = Pick<ReachableAnswer, 'linearizable' | 'linearizableError' | 'slow' | 'asksForUser'>;
+type LinearizableReadFields = Pick<
+  ReachableAnswer,
+  'linearizable' | 'linearizableError' | 'slow' | 'asksForUser' | 'passwordHint'
+>;
 /** The fields of an answer that come from the Status RPC. */
 type StatusFields = Omit<ReachableAnswer, keyof LinearizableReadFields | keyof AnswerMetrics>;
 const alarmFacts = ({ type, memberID }: Alarm): AlarmFacts => ({
@@ -173,8 +180,10 @@ export const failedReadFields = (error: unknown): LinearizableReadFields => ({
   ...userRequiredField(error),
 });
 
-const userRequiredField = (error: unknown): Pick<LinearizableReadFields, 'asksForUser'> =>
-  hasCode(error, 'UserRequired') ? { asksForUser: true } : {};
+const userRequiredField = (error: unknown): Pick<LinearizableReadFields, 'asksForUser' | 'passwordHint'> => ({
+  ...(hasCode(error, 'UserRequired') && { asksForUser: true }),
+  ...(error instanceof LoginRefusedError && error.hint !== undefined && { passwordHint: error.hint }),
+});
 
 const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof EtcdError && error.code === code;
 

@@ -22,6 +22,8 @@ export interface AuthFacts {
   readonly passwords: Readonly<Record<string, string>>;
   /** By Secret and key, too. */
   readonly flaws?: Readonly<Record<string, readonly PasswordFlaw[]>>;
+  /** By Secret and key: the likely cause, should the password be refused. */
+  readonly hints?: Readonly<Record<string, string>>;
 }
 
 /** The operator's record of the users, roles and passwords that it has set. etcd does not show that. */

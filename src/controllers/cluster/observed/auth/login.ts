@@ -2,7 +2,7 @@
 import { etcdClusters } from '../../../../crd/kinds.ts';
 import { operatorPasswordKey } from '../../../../crd/tls-names.ts';
 import type { Secret } from '../../../../kube/objects.ts';
-import { passwordFlawsOf } from '../../../../values/password.ts';
+import { passwordFlawsOf, passwordHintOf } from '../../../../values/password.ts';
 import { passwordVersion, secretValue } from './auth.ts';
 
 export interface OperatorSecretFacts {
@@ -14,6 +14,8 @@ export interface OperatorSecretFacts {
    * application.
    */
   readonly version: string;
+  /** As in `AuthFacts.hints`. */
+  readonly hint?: string;
   /** An EtcdCluster owns the Secret. */
   readonly isOurs: boolean;
 }
@@ -21,11 +23,14 @@ export interface OperatorSecretFacts {
 export function operatorSecretFacts(secret: Secret, at: number): OperatorSecretFacts {
   const { uid = '', ownerReferences: owners = [] } = secret.metadata ?? {};
   const isOfOthers = owners.some(({ kind }) => kind !== etcdClusters.kind);
-  const isUsable = !isOfOthers && !passwordFlawsOf(secretValue(secret, operatorPasswordKey) ?? '').includes('TooLong');
+  const value = secretValue(secret, operatorPasswordKey) ?? '';
+  const isUsable = !isOfOthers && !passwordFlawsOf(value).includes('TooLong');
+  const hint = passwordHintOf(value, 'Its value');
   return {
     at,
     uid,
     version: isUsable ? passwordVersion(secret, operatorPasswordKey) : '',
+    ...(hint !== undefined && { hint }),
     isOurs: owners.length > 0 && !isOfOthers,
   };
 }

@@ -81,7 +81,8 @@ function restartForCertificateAccess(
 function stallOnLockout(o: Observed, refusing: readonly ObservedMember[]): RuleVerdict | undefined {
   if (refusing.length === 0) return undefined;
   const m = firstToRestart(o, refusing);
-  const message = `The operator cannot manage members and users: ${passwordRefusedMessage} Clients are probably not affected.`;
+  const hints = refusing.flatMap(({ answer }) => answer.passwordHint ?? []).slice(0, 1);
+  const message = `The operator cannot manage members and users: ${[passwordRefusedMessage, ...hints].join(' ')} Clients are probably not affected.`;
   const lacks = ['user'] as const;
   if (m === undefined)
     return stalled('AuthenticationOn', message, {

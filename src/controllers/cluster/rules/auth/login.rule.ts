@@ -83,21 +83,25 @@ const createOperatorSecret = (o: Observed): RuleVerdict => ({
  * Stalls if etcd refuses the password. A Secret without a usable password is replaced if the operator created it, and
  * stalls otherwise.
  */
-function handleUnusablePassword(o: Observed, { version, isOurs, uid }: OperatorSecretFacts): RuleVerdict | undefined {
+function handleUnusablePassword(
+  o: Observed,
+  { version, isOurs, uid, hint }: OperatorSecretFacts,
+): RuleVerdict | undefined {
   const secret = operatorSecretName(o);
   const refusal = o.refusals?.[`password ${operatorUser}`];
+  const cause = hint === undefined ? '' : ` ${hint}`;
   const action = `Run ${kubectl(o, `delete secret ${secret}`)}. The operator then creates it with a new password.`;
   if (refusal?.version === version && !isOperatorPasswordSet(o) && o.now - refusal.at < 60_000)
     return stalled(
       'PasswordMissing',
-      `etcd refuses the password in Secret ${secret}: ${withFullStop(refusal.message)}`,
+      `etcd refuses the password in Secret ${secret}: ${withFullStop(refusal.message)}${cause}`,
       {
         next: 'The operator tries again every minute.',
         action,
       },
     );
   if (version !== '') return undefined;
-  const message = `Secret ${secret} has no password that the operator can use for its own user.`;
+  const message = `Secret ${secret} has no password that the operator can use for its own user.${cause}`;
   return isOurs
     ? act('ChangingUsers', `${message} The operator replaces the Secret.`, [{ kind: 'DeleteLogin', secret, uid }])
     : stalled('PasswordMissing', `${message} The operator has not created this Secret.`, { action });

@@ -28,11 +28,12 @@ export function unusablePasswordWarnings(o: Observed): readonly PasswordWarning<
   const later = wantsAuth(o) && !isAuthOn(o) && !awaitsAuth(o) ? ' Authentication stays off until then.' : '';
   return usersWithPasswordSecret(o).flatMap((login) => {
     const fault = passwordFaultOf(o, notes, login);
-    const cause = fault === undefined ? formatPasswordRefusal(o, login) : formatPasswordFault(o, login, fault);
+    const cause = fault === undefined ? formatPasswordRefusal(o, login) : formatPasswordFault(login, fault);
     if (cause === undefined) return [];
     const impact =
       recordedPasswordVersion(notes, login.user) === undefined ? 'gets no password' : 'keeps its old password';
-    const message = `User ${quoteIfUnusual(login.user)} ${impact}: ${cause}${later}`;
+    const hint = o.auth?.hints?.[nameOfPassword(login.secret)];
+    const message = `User ${quoteIfUnusual(login.user)} ${impact}: ${cause}${hint === undefined ? '' : ` ${hint}`}${later}`;
     return [{ reason: 'PasswordMissing', message, action: passwordAdvice(o, login, fault) }];
   });
 }
@@ -40,15 +41,14 @@ export function unusablePasswordWarnings(o: Observed): readonly PasswordWarning<
 const formatSecretKey = ({ secret }: UserWithSecret): string =>
   `the key ${quoteIfUnusual(secret.key)} of Secret ${quoteIfUnusual(secret.name)}`;
 
-function formatPasswordFault(o: Observed, login: UserWithSecret, fault: PasswordFault): string {
+function formatPasswordFault(login: UserWithSecret, fault: PasswordFault): string {
   const { name, key } = login.secret;
-  const counted = observedPasswordFlaws(o, login.secret).includes('LineBreak') ? ' (a line break counts)' : '';
   return {
     NoSecret: `Secret ${quoteIfUnusual(name)} does not exist.`,
     NoKey: `Secret ${quoteIfUnusual(name)} has no key ${quoteIfUnusual(key)}.`,
     Empty: `${formatSecretKey(login)} is empty.`,
     NoText: `${formatSecretKey(login)} is no text in UTF-8.`,
-    TooLong: `${formatSecretKey(login)} has more than ${String(maxPasswordBytes)} bytes${counted}, and etcd takes no more.`,
+    TooLong: `${formatSecretKey(login)} has more than ${String(maxPasswordBytes)} bytes, and etcd takes no more.`,
   }[fault];
 }
 

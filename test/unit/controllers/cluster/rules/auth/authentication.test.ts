@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../../src/controllers/cluster/assess/auth/auth.ts';
 import { managedListChanges } from '../../../../../../src/controllers/cluster/assess/auth/managed-list.ts';
 import { authenticationRule } from '../../../../../../src/controllers/cluster/rules/auth/authentication.rule.ts';
+import { unusablePasswordWarnings } from '../../../../../../src/controllers/cluster/rules/auth/passwords.ts';
 import type { AuthEntry } from '../../../../../../src/etcd/auth.ts';
 import {
   latched,
@@ -64,6 +65,20 @@ test('a password that is stored without its line break is set so again after a r
     observed(wanted, https, withLineBreak, restored(entriesOfApp, [], { app: 'uid/1' })),
   );
   expect(verdict).toMatchObject({ steps: [{ kind: 'SetPassword', isTrimmed: true }, { kind: 'NoteAuth' }] });
+});
+
+test('a password that cannot be set has its likely cause', () => {
+  const inUTF16: Modifier = (o) => ({
+    ...o,
+    auth: {
+      at: now,
+      entries: all,
+      passwords: { 'login/password': '' },
+      flaws: { 'login/password': ['NoText'] },
+      hints: { 'login/password': 'Its hint.' },
+    },
+  });
+  expect(unusablePasswordWarnings(observed(wanted, https, inUTF16))[0]?.message).toContain('in UTF-8. Its hint.');
 });
 
 testRuleTable(authenticationRule, {

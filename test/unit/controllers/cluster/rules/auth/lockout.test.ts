@@ -53,6 +53,14 @@ testRuleTable(lockoutRule, {
     given: observed(members(refusing('a'), refusing('b'), refusing('c', unreachable())), passwordOnly('')),
     expected,
   },
+  'the likely cause is named': {
+    given: observed(
+      members(refusing('a', running({ asksForUser: true, passwordHint: 'Its hint.' }))),
+      passwordOnly(''),
+    ),
+    expected,
+    mentions: ['Its hint.'],
+  },
   'quorum needs each member': {
     given: observed(members(refusing('a'), refusing('b')), passwordOnly('')),
     expected,
