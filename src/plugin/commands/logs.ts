@@ -4,6 +4,7 @@ import { toGoDuration } from '../../values/duration.ts';
 import { hangingIndent, printableLines } from '../../values/printable.ts';
 import { getNamedCluster, namespaceFlagOf, type Invocation, type Command } from '../command.ts';
 import { CliError, KubectlError } from '../kubectl.ts';
+import { show } from '../output.ts';
 import { formatRecorderLogLine } from '../recorder-log.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 
@@ -16,25 +17,45 @@ export const logsCommand: Command = {
   argCount: [1, 1],
   options: {
     follow: { type: 'boolean', short: 'f', does: 'follow the logs' },
+    output: { type: 'string', short: 'o', does: 'json or yaml: print one document for each line' },
     since: { type: 'string', does: 'only newer lines, for example 10m or 2d' },
     tail: { type: 'string', default: '100', does: 'number of lines of each Pod, -1: all. Default: 100' },
   },
   async run(call) {
     const cluster = await getNamedCluster(call);
     const entries: LogEntry[] = [];
-    const show = ({ text }: LogEntry): void => call.say(printableLines(hangingIndent(text)));
-    const take = call.options['follow'] === true ? show : (entry: LogEntry): void => void entries.push(entry);
-    await Promise.all([readMemberLogs(call, cluster, take), readRecorderLog(call, cluster, take)]);
-    for (const entry of entries.sort((a, b) => (a.at < b.at ? -1 : 1))) show(entry);
+    const print = ({ text, ...data }: LogEntry): void => show(call, data, () => printableLines(hangingIndent(text)));
+    const take = call.options['follow'] === true ? print : (entry: LogEntry): void => void entries.push(entry);
+    const [code] = await Promise.all([readMemberLogs(call, cluster, take), readRecorderLog(call, cluster, take)]);
+    for (const entry of entries.sort((a, b) => (a.time < b.time ? -1 : 1))) print(entry);
+    return code;
   },
 };
 
 type LogSink = (entry: LogEntry) => void;
 
-/** Streams the logs of a cluster's members through kubectl, and passes each parsed line to the sink. */
-async function readMemberLogs({ kubectl, options }: Invocation, cluster: EtcdCluster, sink: LogSink): Promise<void> {
-  for await (const line of kubectl.lines(memberLogsArgs(cluster, options)))
-    sink(parseLogEntry(line, cluster.status?.leader));
+/**
+ * Passes each line of the members' logs to the sink, and warns of each member whose log cannot be read. Resolves to the
+ * exit code: 1 if there are only such warnings.
+ */
+async function readMemberLogs(
+  { kubectl, options, warn }: Invocation,
+  cluster: EtcdCluster,
+  sink: LogSink,
+): Promise<number> {
+  let hasLines = false;
+  let hasErrors = false;
+  for await (const line of kubectl.lines(memberLogsArgs(cluster, options))) {
+    const entry = parseLogEntry(line, cluster.status?.leader);
+    if (entry.pod === '') {
+      hasErrors = true;
+      warn(printableLines([line]));
+    } else {
+      hasLines = true;
+      sink(entry);
+    }
+  }
+  return hasErrors && !hasLines ? 1 : 0;
 }
 
 /**
@@ -60,6 +81,8 @@ export const memberLogsArgs = (cluster: EtcdCluster, options: Invocation['option
   ...commonLogsArgs(cluster, options),
   `--selector=${labels.cluster}=${cluster.metadata?.name ?? ''},${labels.member}`,
   '--container=etcd',
+  // Otherwise one Pod that has not started ends the logs of all.
+  '--ignore-errors',
 ];
 
 export const recorderSelectorOf = ({ metadata }: EtcdCluster): string =>
@@ -98,17 +121,27 @@ function parseTail(tail: string): string {
 
 interface LogEntry {
   /** RFC 3339. */
-  readonly at: string;
+  readonly time: string;
+  /** Empty for a line of kubectl itself. */
+  readonly pod: string;
+  /** Whether the Pod is the leader now. */
+  readonly leader: boolean;
+  /** As the container wrote it. */
+  readonly line: string;
+  /** For people. */
   readonly text: string;
 }
 
 /** Parses one line of a Pod's log. `line`: from `kubectl logs --prefix --timestamps`. */
 export function parseLogEntry(line: string, leader: string | undefined): LogEntry {
   const [, pod, at, content = ''] = /^\[pod\/([^/]+)\/[^\]]*\] (\S+) ?(.*)$/s.exec(line) ?? [];
-  if (pod === undefined || at === undefined) return { at: '', text: line };
+  if (pod === undefined || at === undefined) return { time: '', pod: '', leader: false, line, text: line };
   const time = at.replace(/^.*T([\d:]{8}).*$/, '$1');
   return {
-    at,
+    time: at,
+    pod,
+    leader: pod === leader,
+    line: content,
     text: `${time} ${pod}${pod === leader ? '*' : ' '} ${formatRecorderLogLine(content) ?? formatEtcdLogLine(content)}`,
   };
 }

@@ -61,3 +61,38 @@ test('the recorder has a line when its state changes, and for each other text', 
 test('a recorder that does not start hides no member, and a cluster without a history has none', async () => {
   expect([await shown({ history: {} }), await shown({}, [state(1)])]).toEqual([[ofMember], [ofMember]]);
 });
+
+/** kubectl ends at the first Pod that has not started, unless it is told to go on. */
+async function withWaitingPod(others: readonly string[], options: object = {}) {
+  const kubectl = new (class extends Kubectl {
+    override async read(): Promise<string> {
+      return JSON.stringify({ metadata: { name: 'shop' }, spec: {} });
+    }
+
+    override async *lines(args: readonly string[]): AsyncGenerator<string> {
+      if (!args.includes('--ignore-errors')) throw new KubectlError(1);
+      yield 'error: container "etcd" in pod "shop-b" is waiting to start';
+      yield* others;
+    }
+  })([]);
+  const written = { output: '', errors: '' };
+  const print = (text: string): void => void (written.output += text);
+  const warn = (text: string): void => void (written.errors += text);
+  const call = { kubectl, args: ['shop'], options: { tail: '100', ...options }, print, say: print, warn };
+  return { code: await logsCommand.run(call).catch(() => 1), ...written };
+}
+
+test('a member that has not started hides no other, and fails the command only if it is alone', async () => {
+  const errors = expect.stringContaining('"shop-b" is waiting to start');
+  expect(await withWaitingPod([line('shop-a', 3, 'of a member')])).toEqual({
+    code: 0,
+    output: `${ofMember}\n`,
+    errors,
+  });
+  expect(await withWaitingPod([])).toEqual({ code: 1, output: '', errors });
+});
+
+test('as JSON, each line is a document', async () => {
+  const { output } = await withWaitingPod([line('shop-a', 3, 'words')], { output: 'json' });
+  expect(JSON.parse(output)).toEqual({ time: '2026-01-01T02:03:03.1Z', pod: 'shop-a', leader: false, line: 'words' });
+});

@@ -27,9 +27,9 @@ describe('a line of a log', () => {
   test('has time, member, level, message and details, and a star for the leader', () => {
     const said =
       '{"level":"warn","ts":"x","caller":"etcdserver/util.go:170","msg":"slow fdatasync","took":"1.2s","count":3}';
-    const { at, text } = parseLogEntry(of(said), 'etcd-a');
+    const { time, text } = parseLogEntry(of(said), 'etcd-a');
     expect(text).toBe('02:03:04 etcd-a* warn  slow fdatasync took=1.2s count=3');
-    expect(at).toBe('2026-01-01T02:03:04.567890123Z');
+    expect(time).toBe('2026-01-01T02:03:04.567890123Z');
   });
 
   test.each([
