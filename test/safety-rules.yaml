@@ -1105,6 +1105,11 @@ test/unit/plugin/untrusted-text.test.ts:
   - no command of the plugin prints a control character or a line that an object has chosen
 test/unit/plugin/operations.test.ts:
   - without a terminal, a command that can discard data needs --yes
+test/unit/plugin/ctl.test.ts:
+  - ctl passes a login as a reference to its Secret, and leaves no Pod with it behind
+  - ctl saves no snapshot into a Pod that it then deletes
+test/unit/plugin/users.test.ts:
+  - connect names the credentials of the operator only on request
 test/unit/plugin/confirmation.test.ts:
   - the plugin asks on a terminal, also if its output is redirected
 test/unit/plugin/recovery-target.test.ts:

@@ -7,9 +7,6 @@ import { printable } from '../values/printable.ts';
 export const yamlComment = (lines: readonly string[]): string =>
   lines.map((line) => `${`# ${printable(line)}`.trimEnd()}\n`).join('');
 
-/** A double-quoted scalar on one line. */
-export const yamlString = (text: string): string => escapeUnprintable(JSON.stringify(text));
-
 /**
  * Serializes an object so that YAML 1.1 and 1.2 read the same data. A string has quotes only if it needs them. YAML
  * limits a key to 1024 characters with its escapes.

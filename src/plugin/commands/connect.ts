@@ -4,27 +4,38 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { printableLines } from '../../values/printable.ts';
 import { formatList, quoteIfUnusual } from '../../values/sentence.ts';
-import { clusterResource, userResource, type Invocation, type Command } from '../command.ts';
+import { formatTable } from '../../values/table.ts';
+import { clusterResource, describeNamespace, userResource, type Invocation, type Command } from '../command.ts';
+import { chooseLogin } from '../connect/choose-login.ts';
 import { podEnvSnippet, goSnippet, nodeSnippet, shellSnippet } from '../connect/snippets.ts';
 import {
   addressRemarks,
-  clusterConnectionInfo,
+  credentialSourcesOf,
   userConnectionInfo,
   type ConnectionInfo,
 } from '../connect/connection-info.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
+import { parseReference } from '../names.ts';
+import { show } from '../output.ts';
 
 export const connectCommand: Command = {
   kind: 'reads',
   group: 'Access',
   usage: 'NAME',
   does: 'Shows how to connect to an EtcdCluster, or as an EtcdUser',
-  examples: [{ does: 'Show how to reach the cluster shop', line: 'connect shop' }],
+  examples: [
+    { does: 'Show the address and the Secret of the EtcdUser api', line: 'connect api' },
+    { does: 'Print the variables and the volume for its Pod', line: 'connect api --only=env' },
+    {
+      does: 'After `kubectl port-forward svc/shop-client 2379`: print a function for your own etcdctl',
+      line: 'connect shop --user=root --address=https://localhost:2379 --only=etcdctl',
+    },
+  ],
   argCount: [1, 1],
   options: {
-    user: { type: 'string', does: 'for an EtcdCluster: root, or a user of auth.users. Default: the first one' },
+    user: { type: 'string', does: 'root, an EtcdUser, or a user of auth.users. Default: its first user' },
     address: { type: 'string', does: 'another URL of the cluster, such as https://localhost:2379' },
-    only: { type: 'string', does: 'one form, without other text: etcdctl, env, go or node' },
+    only: { type: 'string', does: 'print a snippet, and no other text: etcdctl, env, go or node' },
   },
   async run(call) {
     const only = stringOption(call, 'only');
@@ -34,8 +45,9 @@ export const connectCommand: Command = {
     const place = ['context', 'kubeconfig', 'as'].flatMap((option) =>
       stringOption(call, option) === undefined ? [] : `--${option}=${stringOption(call, option) ?? ''}`,
     );
-    const lines = snippetFormats.find(({ name }) => name === only)?.lines(info, place) ?? allSnippets(info, place);
-    call.say(printableLines(lines));
+    const snippet = snippetFormats.find(({ name }) => name === only)?.lines(info, place);
+    const data = { ...info, ...(snippet && { snippet: `${snippet.join('\n')}\n` }) };
+    show(call, data, () => printableLines(snippet ?? summaryOf(info)));
   },
 };
 
@@ -47,23 +59,31 @@ function stringOption({ options }: Invocation, option: string): string | undefin
 const snippetFormats = [
   {
     name: 'etcdctl',
-    heading: 'etcdctl: in bash or zsh, where the address is reachable. Then run, for example: ctl get KEY',
+    is: 'The function ctl for bash and zsh. Define it with eval, and run: ctl get KEY',
     lines: shellSnippet,
   },
-  { name: 'env', heading: 'The environment: in the spec of a Pod. etcdctl needs nothing else', lines: podEnvSnippet },
-  { name: 'go', heading: 'Go: in this environment', lines: goSnippet },
-  { name: 'node', heading: 'Node: in this environment, with the package etcd3', lines: nodeSnippet },
+  { name: 'env', is: 'The variables and the volume for a Pod. There, etcdctl needs no options', lines: podEnvSnippet },
+  { name: 'go', is: 'A Go function that reads these variables', lines: goSnippet },
+  { name: 'node', is: 'The same for Node, with the package etcd3', lines: nodeSnippet },
 ] as const;
 
 const renewalRemark =
   'The certificate is renewed in its Secret. Restart a client that reads it only once, before the old one expires.';
 
-const allSnippets = (info: ConnectionInfo, place: readonly string[]): readonly string[] => [
+const summaryOf = (info: ConnectionInfo): readonly string[] => [
   info.title,
   `Address: ${info.address}`,
+  ...Map.groupBy(
+    Object.values(credentialSourcesOf(info)).filter((each) => typeof each !== 'string'),
+    ({ secret }) => secret,
+  )
+    .entries()
+    .map(([secret, places]) => `Secret:  ${info.namespace}/${secret} (${places.map(({ key }) => key).join(', ')})`),
   ...info.remarks,
   ...(info.tls?.hasCertificate === true ? [renewalRemark] : []),
-  ...snippetFormats.flatMap(({ heading, lines }) => ['', `# ${heading}`, ...lines(info, place)]),
+  '',
+  'For a snippet, add:',
+  ...formatTable(snippetFormats.map(({ name, is }) => [`  --only=${name}`, is])),
 ];
 
 /** The connection info with the URL from --address. Throws a CliError for an invalid URL or another scheme. */
@@ -87,9 +107,11 @@ async function resolveConnectionInfo(call: Invocation): Promise<ConnectionInfo> 
   const name = quoteIfUnusual(call.args.join());
   if (cluster !== undefined && user !== undefined && asked === undefined)
     throw new CliError(`Both kinds have the name ${name}. Write etcdcluster/${name} or etcduser/${name}.`);
-  if (cluster !== undefined) return clusterConnectionInfo(cluster, asked);
+  if (cluster !== undefined) return chooseLogin(call, cluster, asked);
   if (user === undefined)
-    throw new CliError(`There is no EtcdCluster or EtcdUser ${name} that you can read in this namespace.`);
+    throw new CliError(
+      `There is no EtcdCluster or EtcdUser ${name} that you can read in ${await describeNamespace(call)}.`,
+    );
   if (asked !== undefined) throw new CliError('--user is for an EtcdCluster. An EtcdUser has one login.');
   const info = userConnectionInfo(user);
   return { ...info, remarks: [...(await addressRemarksFor(call, user)), ...info.remarks] };
@@ -113,9 +135,10 @@ async function addressRemarksFor({ kubectl }: Invocation, user: EtcdUser): Promi
  * it fails only if neither can be read.
  */
 async function getClusterAndUser({ kubectl, args: [word = ''] }: Invocation) {
-  const [, kind, name = word] = /^(?:etcd)?(cluster|user)s?(?:\.etcdoperator\.dev)?\/(.+)$/i.exec(word) ?? [];
+  const { kind, name } = parseReference(word);
   const get = (plural: string) => ['get', plural, '--ignore-not-found', '--output=json', '--', nameArgument(name)];
-  const plurals = [clusterResource, userResource].filter((plural) => plural.includes(kind?.toLowerCase() ?? ''));
+  const plurals = [clusterResource, userResource].filter((plural) => plural.startsWith(kind?.toLowerCase() ?? ''));
+  if (plurals.length === 0) throw new CliError(`${quoteIfUnusual(word)} is no EtcdCluster and no EtcdUser.`);
   const answers = await Promise.all(plurals.map((plural) => kubectl.tryRead(get(plural))));
   if (answers.every((answer) => answer === undefined)) await kubectl.read(get(plurals.join()));
   const [ofCluster = '', ofUser = ''] = [clusterResource, userResource].map(

@@ -1,5 +1,6 @@
 // The credentials of an application: writes them to files for a client outside of Kubernetes, or replaces them.
 import { stallOf } from '../../crd/health.ts';
+import { etcdClusters, etcdUsers } from '../../crd/kinds.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import type { Secret } from '../../kube/objects.ts';
@@ -7,6 +8,7 @@ import { printableLines } from '../../values/printable.ts';
 import { confirm, getNamedCluster, userResource, yesOption, type Command, type Invocation } from '../command.ts';
 import {
   clusterConnectionInfo,
+  credentialSourcesOf,
   userConnectionInfo,
   userNotReadyMessage,
   type ConnectionInfo,
@@ -14,6 +16,7 @@ import {
 } from '../connect/connection-info.ts';
 import { newLoginConsequence } from '../consequences.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
+import { nameOf, parseReference } from '../names.ts';
 import { updatePrivateFiles } from '../private-files.ts';
 import { pollUntilEnd, waitOption } from '../wait.ts';
 
@@ -22,7 +25,13 @@ export const credentialsCommand: Command = {
   group: 'Access',
   usage: 'USER DIR',
   does: 'Writes the login of an EtcdUser, or of etcdcluster/NAME, to files',
-  examples: [{ does: 'Write the login of the EtcdUser api to a folder', line: 'credentials api /etc/api/etcd' }],
+  examples: [
+    { does: 'Write the login of the EtcdUser api to a folder', line: 'credentials api /etc/api/etcd' },
+    {
+      does: 'Write a login with all rights, for a client on your own machine',
+      line: 'credentials etcdcluster/shop ./login --user=root',
+    },
+  ],
   argCount: [2, 2],
   options: {
     user: { type: 'string', does: 'for an EtcdCluster: root, or a user of auth.users. Default: the first one' },
@@ -43,27 +52,17 @@ export const credentialsCommand: Command = {
  */
 async function connectionInfoOf(call: Invocation, word: string): Promise<ConnectionInfo> {
   const asked = call.options['user']?.toString();
-  const [, cluster] = /^etcdcluster\/(.*)$/.exec(word) ?? [];
-  if (cluster !== undefined) return clusterConnectionInfo(await getNamedCluster({ ...call, args: [cluster] }), asked);
+  if (parseReference(word).kind === etcdClusters.kind) return clusterConnectionInfo(await getNamedCluster(call), asked);
   if (asked !== undefined) throw new CliError('--user is for etcdcluster/NAME. An EtcdUser has one login.');
   return userConnectionInfo(await getWorkingUser(call, word));
 }
 
 /** Gets an EtcdUser. Throws a CliError if it has no Secret, or the operator no longer renews that. */
 async function getWorkingUser({ kubectl }: Invocation, word: string): Promise<EtcdUser> {
-  const name = nameArgument(word.replace(/^etcduser\//, ''));
+  const name = nameOf(word, etcdUsers);
   const user = await kubectl.json<EtcdUser>(['get', userResource, name]);
   if (user.status?.binding !== undefined && stallOf(user.status) !== 'stalled') return user;
   throw new CliError(`EtcdUser ${name} gets no credentials now. ${userNotReadyMessage(user) ?? ''}`);
-}
-
-/** For each credentials file to write, by its name: its literal content, or the key of a Secret that has it. */
-function credentialSourcesOf({ tls, login }: ConnectionInfo): Readonly<Record<string, LiteralOrSecret>> {
-  const keys = tls?.hasCertificate === true ? ['ca.crt', 'tls.crt', 'tls.key'] : ['ca.crt'];
-  return {
-    ...(tls && Object.fromEntries(keys.map((key) => [key, { secret: tls.secret, key }]))),
-    ...(login && { username: login.user, password: login.password }),
-  };
 }
 
 /**

@@ -5,7 +5,8 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { isSecretKey, isSecretName } from '../../crd/schema/patterns.ts';
 import type { EtcdClusterStatus } from '../../crd/schema/status.ts';
-import { tlsNames } from '../../crd/tls-names.ts';
+import { operatorPasswordKey, tlsNames } from '../../crd/tls-names.ts';
+import { operatorUser } from '../../etcd/auth.ts';
 import { formatShortList, quoteIfUnusual } from '../../values/sentence.ts';
 import { shellQuote } from '../../values/shell-word.ts';
 import { pluginCommandFor, clusterDisplayKey } from '../command.ts';
@@ -32,6 +33,15 @@ export interface ConnectionInfo {
   readonly login?: { readonly user: LiteralOrSecret; readonly password: SecretKeyLocation };
   /** What else the reader must know, as sentences. */
   readonly remarks: readonly string[];
+}
+
+/** For each part of the credentials, by its usual file name: its literal content, or the key of a Secret that has it. */
+export function credentialSourcesOf({ tls, login }: ConnectionInfo): Readonly<Record<string, LiteralOrSecret>> {
+  const keys = tls?.hasCertificate === true ? ['ca.crt', 'tls.crt', 'tls.key'] : ['ca.crt'];
+  return {
+    ...(tls && Object.fromEntries(keys.map((key) => [key, { secret: tls.secret, key }]))),
+    ...(login && { username: login.user, password: login.password }),
+  };
 }
 
 /** How an EtcdUser connects. Reads only the EtcdUser: its owner often cannot read the cluster. */
@@ -84,12 +94,18 @@ export function userNotReadyMessage(user: EtcdUser): string | undefined {
     : `${ready.reason}: ${ready.message}`;
 }
 
-/** How to connect to a cluster. `asked`: the name of a user of `auth`. */
-export function clusterConnectionInfo(cluster: EtcdCluster, asked?: string): ConnectionInfo {
+export const isAuthOn = ({ spec, status }: EtcdCluster): boolean =>
+  status?.auth?.enabled ?? spec.auth?.enabled === true;
+
+/** How to connect to a cluster. `asked`: root, the name of a user of `auth`, or of one of its `etcdUsers`. */
+export function clusterConnectionInfo(
+  cluster: EtcdCluster,
+  asked?: string,
+  etcdUsers: readonly EtcdUser[] = [],
+): ConnectionInfo {
   const open = anonymousConnectionInfo(cluster);
-  const isOn = cluster.status?.auth?.enabled ?? cluster.spec.auth?.enabled === true;
-  const remarks = asked === undefined ? [] : ['Authentication is off, so the forms leave out the user.'];
-  const info = isOn ? withUser(cluster, open, asked) : { ...open, remarks };
+  const remarks = asked === undefined ? [] : ['Authentication is off, so no user is needed.'];
+  const info = isAuthOn(cluster) ? chooseUser(cluster, asked, etcdUsers) : { ...open, remarks };
   return { ...info, remarks: [...addressRemarks(cluster), ...info.remarks] };
 }
 
@@ -132,16 +148,49 @@ export const externalAddressOf = ({
   externalEndpoints?.join() ??
   (nodePort === undefined ? undefined : endpoint.replace(/\/\/.*/, `//NODE:${String(nodePort)}`));
 
-/** Adds the credentials of the requested or first user to the connection info. Throws a CliError if there are none. */
-function withUser(cluster: EtcdCluster, open: ConnectionInfo, asked?: string): ConnectionInfo {
+/**
+ * How the requested user connects, or else the first one of the spec. Only a request leads to an EtcdUser, or to the
+ * credentials of the operator. Throws a CliError if there is no such login.
+ */
+function chooseUser(cluster: EtcdCluster, asked: string | undefined, etcdUsers: readonly EtcdUser[]): ConnectionInfo {
+  const ofOperator = operatorConnectionInfo(cluster);
   const logins = availableCredentialsOf(cluster);
   const chosen = asked === undefined ? logins[0] : logins.find(({ name }) => name === asked);
-  const others = formatShortList(logins.filter((each) => each !== chosen).map(({ name }) => quoteIfUnusual(name)));
+  const keyOf = ({ metadata }: EtcdUser): string => `${metadata?.namespace ?? ''}/${metadata?.name ?? ''}`;
+  const names = new Set([...logins.map(({ name }) => name), ...(ofOperator ? ['root'] : []), ...etcdUsers.map(keyOf)]);
+  const others = formatShortList([...names].filter((name) => name !== chosen?.name).map(quoteIfUnusual));
   const offer = others === '' ? [] : [`With --user, you can choose: ${others}.`];
-  if (chosen === undefined) throw new CliError([...noCredentialsMessage(cluster, open, asked), ...offer]);
-  const { name, ...login } = chosen;
-  const title = `The user ${quoteIfUnusual(name)} logs in at ${clusterDisplayKey(cluster)} with a ${login.login === undefined ? 'certificate' : 'password'}.`;
-  return { ...open, ...login, title, remarks: offer };
+  if (chosen !== undefined) {
+    const { name, ...login } = chosen;
+    const title = `The user ${quoteIfUnusual(name)} logs in at ${clusterDisplayKey(cluster)} with a ${login.login === undefined ? 'certificate' : 'password'}.`;
+    return { ...anonymousConnectionInfo(cluster), ...login, title, remarks: offer };
+  }
+  if ((asked === 'root' || asked === operatorUser) && ofOperator !== undefined) return ofOperator;
+  const key = asked?.includes('/') ? asked : `${cluster.metadata?.namespace ?? ''}/${asked ?? ''}`;
+  const etcdUser = etcdUsers.find((each) => keyOf(each) === key);
+  if (etcdUser !== undefined) return userConnectionInfo(etcdUser);
+  throw new CliError(noCredentialsMessage(cluster, asked, offer));
+}
+
+/**
+ * How to connect with all rights, as the operator does. Its certificate needs no quorum, unlike a password. Undefined
+ * for members without https, where the operator has no login.
+ */
+export function operatorConnectionInfo(cluster: EtcdCluster): ConnectionInfo | undefined {
+  const open = anonymousConnectionInfo(cluster);
+  if (open.tls === undefined && cluster.status?.tls?.clientMode !== 'Allow') return undefined;
+  const names = tlsNames(cluster.metadata?.name ?? '');
+  const needsPassword = cluster.spec.tls?.client.requireCertificate === false;
+  return {
+    ...open,
+    title: `The user ${needsPassword ? operatorUser : 'root'} logs in at ${clusterDisplayKey(cluster)} with the ${needsPassword ? 'password' : 'certificate'} of the operator.`,
+    address: open.address.replace(/^http:/, 'https:'),
+    tls: { secret: names.operator, hasCertificate: true },
+    ...(needsPassword && {
+      login: { user: operatorUser, password: { secret: names.login, key: operatorPasswordKey } },
+    }),
+    remarks: ['This login has all rights. Give an application an EtcdUser instead.'],
+  };
 }
 
 /**
@@ -187,9 +236,16 @@ const passwordCredentials = (name: string, place: SpecUser['passwordSecret']): r
     ? [{ name, login: { user: name, password: { secret: place.name, key: place.key } } }]
     : [];
 
-/** The error message for a cluster that needs a login, and whose spec names no Secret with one. */
-const noCredentialsMessage = (cluster: EtcdCluster, { address }: ConnectionInfo, asked?: string): readonly string[] => [
-  `${clusterDisplayKey(cluster)} has the address ${address}, and needs a user.`,
-  `spec.auth names no Secret with the login of ${asked === undefined ? 'a user' : quoteIfUnusual(asked)}.`,
-  'Create an EtcdUser, and run this command with its name. Or set passwordSecret in spec.auth.users.',
+/** The error message for a cluster that needs a login, if `asked` names none that is in a Secret. */
+const noCredentialsMessage = (
+  cluster: EtcdCluster,
+  asked: string | undefined,
+  offer: readonly string[],
+): readonly string[] => [
+  `${clusterDisplayKey(cluster)} has the address ${cluster.status?.endpoint ?? ''}, and needs a user.`,
+  ...(asked === undefined ? [] : [`No Secret is known with the login of ${quoteIfUnusual(asked)}.`]),
+  ...offer,
+  asked === 'root'
+    ? 'root gets a password from spec.auth.rootPasswordSecret, and a certificate with spec.tls.client.'
+    : 'For an application, create an EtcdUser.',
 ];

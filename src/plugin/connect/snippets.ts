@@ -1,8 +1,9 @@
 // Connection snippets for a shell, a Pod, Go and Node. Pure. The shell and the Pod set the variables of etcdctl, and
 // the programs read only these. So names stand in two snippets only, each with its own quotes, and no snippet has a
 // password or a key.
+import type { V1EnvVar } from '@kubernetes/client-node';
 import { shellQuote } from '../../values/shell-word.ts';
-import { yamlString } from '../yaml.ts';
+import { yamlDocument } from '../yaml.ts';
 import type { SecretKeyLocation, LiteralOrSecret, ConnectionInfo } from './connection-info.ts';
 
 type EnvEntries<T> = readonly (readonly [string, T])[];
@@ -67,36 +68,32 @@ function shellAssignment(name: string, value: LiteralOrSecret): string {
 
 const mountPath = '/etc/etcd';
 
-/**
- * Example Pod YAML, with the environment variables and the TLS volume that an application needs to connect to the
- * cluster.
- */
-export function podEnvSnippet(info: ConnectionInfo): readonly string[] {
+/** The variables and the TLS volume with which etcdctl needs no options in a Pod. */
+export function podEnvOf(info: ConnectionInfo) {
   const files = fileVariablesOf(info).map(([name, { key }]) => [name, `${mountPath}/${key}`] as const);
-  const secretName = yamlString(info.tls?.secret ?? '');
-  return [
-    'containers:',
-    '  - name: app',
-    '    env:',
-    ...[...valueVariablesOf(info), ...files].map(([name, value]) => `      - { name: ${name}, ${envSourceOf(value)} }`),
-    ...linesIf(
-      files.length > 0,
-      '    volumeMounts:',
-      `      - { name: etcd, mountPath: ${mountPath}, readOnly: true }`,
-      'volumes:',
-      `  - { name: etcd, secret: { secretName: ${secretName} } }`,
-    ),
-  ];
+  const secrets = info.tls === undefined ? [] : [info.tls.secret];
+  return {
+    env: [...valueVariablesOf(info), ...files].map(([name, value]) => envVarOf(name, value)),
+    volumeMounts: secrets.map(() => ({ name: 'etcd', mountPath, readOnly: true })),
+    volumes: secrets.map((secretName) => ({ name: 'etcd', secret: { secretName } })),
+  };
 }
 
-/**
- * The `value` or `valueFrom` of a variable. `$` is doubled: Kubernetes replaces `$(NAME)` in a value, and makes one `$`
- * of two.
- */
-const envSourceOf = (value: LiteralOrSecret): string =>
+/** `$` is doubled: Kubernetes replaces `$(NAME)` in a value, and makes one `$` of two. */
+const envVarOf = (name: string, value: LiteralOrSecret): V1EnvVar =>
   typeof value === 'string'
-    ? `value: ${yamlString(value.replaceAll('$', () => '$$'))}`
-    : `valueFrom: { secretKeyRef: { name: ${yamlString(value.secret)}, key: ${yamlString(value.key)} } }`;
+    ? { name, value: value.replaceAll('$', () => '$$') }
+    : { name, valueFrom: { secretKeyRef: { name: value.secret, key: value.key } } };
+
+/** The part of an application's Pod that connects it to the cluster. */
+export function podEnvSnippet(info: ConnectionInfo): readonly string[] {
+  const { env, volumeMounts, volumes } = podEnvOf(info);
+  const pod =
+    volumes.length === 0
+      ? { containers: [{ name: 'app', env }] }
+      : { containers: [{ name: 'app', env, volumeMounts }], volumes };
+  return yamlDocument(pod).trimEnd().split('\n');
+}
 
 export const goSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => [
   'import (',

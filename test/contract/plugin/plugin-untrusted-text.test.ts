@@ -11,7 +11,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { namespaceLeaseName } from '../../../src/kube/sharding/namespace-leases.ts';
-import { yamlComment, yamlDocument, yamlString } from '../../../src/plugin/yaml.ts';
+import { yamlComment, yamlDocument } from '../../../src/plugin/yaml.ts';
 import { installation } from '../../support/move-in/installations.ts';
 import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
 import { controlCharacter } from '../../support/builders/untrusted-text.ts';
@@ -50,8 +50,7 @@ function readByKubectl(input: string): readonly Record<string, unknown>[] {
 
 test('kubectl reads comments, and keys and values as they are', () => {
   const object = { apiVersion: 'example.com/v1', kind: 'Texts', metadata: { name: 'a' } };
-  const strings = `strings: [${yamlTexts.map(yamlString).join(', ')}]\n`;
-  const read = readByKubectl(`${yamlComment(yamlTexts)}${yamlDocument({ ...object, pairs })}${strings}`);
+  const read = readByKubectl(`${yamlComment(yamlTexts)}${yamlDocument({ ...object, pairs, strings: yamlTexts })}`);
   expect(read.map((each) => [each['pairs'], each['strings']])).toEqual([[pairs, yamlTexts]]);
 });
 

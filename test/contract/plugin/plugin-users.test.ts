@@ -97,7 +97,9 @@ test('--as has the rights of that user, also in the function that connect prints
     roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
     subjects: [{ kind: 'User', name: 'owner' }],
   });
-  expect(await env.etcdc('connect', 'api', '-n', 'shop', '--as=owner')).toContain('kubectl --as=owner ');
+  expect(await env.etcdc('connect', 'api', '-n', 'shop', '--as=owner', '--only=etcdctl')).toContain(
+    'kubectl --as=owner ',
+  );
 });
 
 describe('connect', () => {
@@ -106,7 +108,7 @@ describe('connect', () => {
   test.each([
     [['etcd'], 'Write etcdcluster/etcd or etcduser/etcd.'],
     [['etcdcluster/etcd'], 'has the address https://etcd-client:2379, and needs a user.'],
-    [['etcd', '--user=root'], 'names no Secret with the login of root.'],
+    [['etcd', '--user=typo'], 'With --user, you can choose: root and platform/etcd.'],
     [['etcduser/etcd', '--user=root'], 'An EtcdUser has one login.'],
     [['etcduser/etcd', '--address=http://localhost:2379'], '--address must be a URL such as https://'],
     [['etcduser/etcd', '--only=java'], '--only must be one of etcdctl, env, go and node.'],
@@ -118,7 +120,16 @@ describe('connect', () => {
 
   test('takes the kind before the name, and another address', async () => {
     const text = await connect('etcduser/etcd', '--address=https://localhost:2379');
-    expect(text).toMatch(/^EtcdUser platform\/etcd [^]*ETCDCTL_ENDPOINTS=https:\/\/localhost:2379\n/);
+    expect(text).toMatch(/^EtcdUser platform\/etcd .*\nAddress: https:\/\/localhost:2379\nSecret: +platform\//);
+    expect(text).not.toContain('ETCDCTL_ENDPOINTS');
+  });
+
+  test('gives root the certificate of the operator, also as JSON', async () => {
+    expect(JSON.parse(await connect('etcd', '--user=root', '--only=env', '--output=json'))).toMatchObject({
+      address: 'https://etcd-client:2379',
+      tls: { secret: 'etcd-operator-tls', hasCertificate: true },
+      snippet: expect.stringContaining('secretName: etcd-operator-tls'),
+    });
   });
 
   test('has the words of Kubernetes if the reader can read neither kind', async () => {

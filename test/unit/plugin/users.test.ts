@@ -110,6 +110,13 @@ describe('connect', () => {
     expect(clusterConnectionInfo(cluster).title).toContain(words);
   });
 
+  test('gives the credentials of the operator only on request', () => {
+    expect(() => clusterConnectionInfo(clusterWith({}))).toThrow('With --user, you can choose: root.');
+    expect(clusterConnectionInfo(clusterWith({}), 'root').tls?.secret).toBe('etcd-operator-tls');
+    expect(clusterConnectionInfo(clusterWith(withRoot), 'root').login?.password.secret).toBe('root');
+    expect(clusterConnectionInfo(clusterWith(withRoot), '_operator').login).toBeUndefined();
+  });
+
   test('prints this function', () => {
     const way = userConnectionInfo({ ...api, status: { observedGeneration: 1, ...api.status, login: 'Password' } });
     expect(shellSnippet(way, ['--context=prod']).join('\n')).toMatchSnapshot();

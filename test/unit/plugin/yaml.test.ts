@@ -2,20 +2,17 @@
 // kubectl.
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { yamlComment, yamlDocument, yamlString } from '../../../src/plugin/yaml.ts';
+import { yamlComment, yamlDocument } from '../../../src/plugin/yaml.ts';
 import { printableText } from '../../../src/values/printable.ts';
 import { yamlPairs as pairs, yamlTexts as texts } from '../../support/builders/yaml-texts.ts';
 
 const comment = yamlComment(texts);
 const document = yamlDocument(pairs);
-const strings = `[${texts.map(yamlString).join(', ')}]`;
 
 describe.each(['1.1', '1.2'] as const)('in YAML %s', (version) => {
   test('a comment adds no data', () => expect(parse(`${comment}a: b`, { version })).toEqual({ a: 'b' }));
 
   test('keys and values of a document stay as they are', () => expect(parse(document, { version })).toEqual(pairs));
-
-  test('a string stays as it is', () => expect(parse(strings, { version })).toEqual(texts));
 });
 
 test('each line of a comment starts with #, whichever characters end a line', () => {
@@ -23,6 +20,6 @@ test('each line of a comment starts with #, whichever characters end a line', ()
 });
 
 test('the escaping for the terminal finds nothing to change', () => {
-  const all = `${comment}${document}${strings}`;
+  const all = `${comment}${document}`;
   expect(printableText(all)).toBe(all);
 });

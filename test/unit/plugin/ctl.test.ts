@@ -1,0 +1,140 @@
+// Where `kubectl etcdc ctl` runs etcdctl, and with which login. The scenario `ctl-logins` shows that these work.
+import { expect, test } from '@jest/globals';
+import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
+import type { Pod } from '../../../src/kube/objects.ts';
+import { ctlCommand } from '../../../src/plugin/commands/ctl.ts';
+import { Kubectl } from '../../../src/plugin/kubectl.ts';
+import { defaulted } from '../../support/builders/cluster-specs.ts';
+import type { RawSpec } from '../../support/builders/spec-types.ts';
+
+const users = [{ name: 'client' }, { name: 'report', passwordSecret: { name: 'report' } }];
+const withAuth = { auth: { enabled: true, users, rootPasswordSecret: { name: 'root' } } };
+const passwordsOnly = { ...withAuth, tls: { client: { requireCertificate: false } } };
+
+const etcdUser = (namespace: string, name: string, cluster: string) => ({
+  metadata: { namespace, name },
+  spec: { cluster: { namespace: 'prod', name: cluster } },
+  status: { login: 'Certificate', binding: { name: `${name}-etcd` } },
+});
+const etcdUsers = [
+  etcdUser('prod', 'api', 'shop'),
+  etcdUser('prod', 'of-blog', 'blog'),
+  etcdUser('team', 'web', 'shop'),
+];
+
+const started = { status: { containerStatuses: [{ name: 'etcdctl', state: { running: {} } }] } };
+
+class RecordingKubectl extends Kubectl {
+  readonly calls: (readonly string[])[] = [];
+  readonly cluster: object;
+  created: Pod | undefined;
+  /** The created Pod, as Kubernetes reports it. */
+  pod: object = started;
+  exec = (): Promise<number> => Promise.resolve(0);
+
+  constructor(spec: RawSpec) {
+    super([]);
+    const members = [{ name: 'shop-a', healthy: true }];
+    const metadata: EtcdCluster['metadata'] = { namespace: 'prod', name: 'shop' };
+    this.cluster = { metadata, spec: defaulted(spec), status: { endpoint: 'https://shop-client:2379', members } };
+  }
+
+  override async read(args: readonly string[], { input = '' } = {}): Promise<string> {
+    this.calls.push(args);
+    if (args[0] === 'create') this.created = JSON.parse(input);
+    if (args.includes('pods')) return 'pod/shop-a\n';
+    if (args.some((arg) => arg.startsWith('pod/shop-ctl-'))) return JSON.stringify(this.pod);
+    if (args.includes('secret/report')) return JSON.stringify({ data: { password: btoa('the-password\r') } });
+    const items = etcdUsers.filter(({ metadata }) => args.includes(`--namespace=${metadata.namespace}`));
+    return JSON.stringify(args[1]?.startsWith('etcdclusters') === true ? this.cluster : { items });
+  }
+
+  override attach(args: readonly string[]): Promise<number> {
+    this.calls.push(args);
+    return this.exec();
+  }
+}
+
+async function ctl(kubectl: Kubectl, options: Record<string, string | boolean> = {}, args = ['get', '/a']) {
+  const said: string[] = [];
+  const say = (text: string): void => void said.push(text);
+  const code = await ctlCommand.run({ kubectl, args: ['shop', ...args], options, say, print: say, warn: say });
+  return { code, said: said.join('') };
+}
+
+const verbsOf = ({ calls }: RecordingKubectl): readonly string[] =>
+  calls.map(([verb = '']) => verb).filter((verb) => verb !== 'get');
+
+const secretsOf = ({ metadata, spec }: Pod = {}): readonly string[] =>
+  [
+    ...(spec?.volumes ?? []).map(({ secret }) => secret?.secretName),
+    ...(spec?.containers[0]?.env ?? []).flatMap(({ valueFrom }) => valueFrom?.secretKeyRef?.name ?? []),
+  ].map((name) => `${metadata?.namespace ?? ''}/${name ?? ''}`);
+
+test.each<[string, RawSpec, Record<string, string>, string[]]>([
+  ['without authentication', {}, {}, ['snapshot', 'save', 'file']],
+  ['as the user of its own certificate', withAuth, { user: 'client' }, ['get', '/a']],
+  ['with the option --user of etcdctl', withAuth, {}, ['--user', 'a:b', 'get', '/a']],
+])('etcdctl runs in the member %s', async (_, spec, options, args) => {
+  const kubectl = new RecordingKubectl(spec);
+  await ctl(kubectl, options, args);
+  expect(verbsOf(kubectl)).toEqual(['exec']);
+  expect(kubectl.calls.at(-1)?.join(' ')).toMatch(new RegExp(`shop-a --container=etcd -- etcdctl ${args.join(' ')}$`));
+});
+
+test.each<[Record<string, string>, RawSpec, string[]]>([
+  [{}, withAuth, ['prod/shop-operator-tls']],
+  [{ user: 'root' }, withAuth, ['prod/shop-operator-tls']],
+  [{}, passwordsOnly, ['prod/shop-operator-tls', 'prod/shop-operator-login']],
+  [{ user: 'report' }, withAuth, ['prod/shop-client-tls', 'prod/report']],
+  [{ user: 'api' }, withAuth, ['prod/api-etcd']],
+  [{ user: 'team/web' }, withAuth, ['team/web-etcd']],
+])('with %j, a temporary Pod gets the Secrets, and the plugin reads none', async (options, spec, secrets) => {
+  const kubectl = new RecordingKubectl(spec);
+  await ctl(kubectl, options);
+  expect(secretsOf(kubectl.created)).toEqual(secrets);
+  expect(verbsOf(kubectl)).toEqual(['create', 'exec', 'delete']);
+  expect(kubectl.calls.flat().filter((arg) => arg.startsWith('secret'))).toEqual([]);
+});
+
+test.each<[Record<string, string>, string[], string]>([
+  [{ user: 'of-blog' }, ['get', '/a'], 'you can choose: client, report, root and prod/api.'],
+  [{ user: 'api' }, ['--user=a:b', 'get', '/a'], 'Name the user only once'],
+  [{}, ['snapshot', 'save', 'file'], 'The file would be lost'],
+])('%j with %j is refused', async (options, args, words) => {
+  const kubectl = new RecordingKubectl(withAuth);
+  await expect(ctl(kubectl, options, args)).rejects.toThrow(words);
+  expect(verbsOf(kubectl)).toEqual([]);
+});
+
+test.each([withAuth, {}])('a dry run neither creates nor runs anything', async (spec) => {
+  const kubectl = new RecordingKubectl(spec);
+  expect((await ctl(kubectl, { 'dry-run': true })).said).toMatch(/^kind: Pod$|would run in shop-a/m);
+  expect(verbsOf(kubectl)).toEqual([]);
+});
+
+test('a failure keeps its exit code, and names what a terminal does not show of the password', async () => {
+  const kubectl = new RecordingKubectl(withAuth);
+  kubectl.exec = () => Promise.resolve(5);
+  expect(await ctl(kubectl, { user: 'report' })).toEqual({
+    code: 5,
+    said: 'The password in Secret report ends with a carriage return, which a terminal does not show.\n',
+  });
+});
+
+test('the Pod is deleted if it does not start', async () => {
+  const kubectl = new RecordingKubectl(withAuth);
+  kubectl.pod = { status: { phase: 'Failed', reason: 'OutOfpods' } };
+  await expect(ctl(kubectl)).rejects.toThrow('has ended: OutOfpods');
+  expect(verbsOf(kubectl)).toEqual(['create', 'delete']);
+});
+
+test('the Pod is deleted after a signal', async () => {
+  const kubectl = new RecordingKubectl(withAuth);
+  kubectl.exec = () => {
+    process.emit('SIGHUP', 'SIGHUP');
+    return new Promise(() => undefined);
+  };
+  expect((await ctl(kubectl)).code).toBe(129);
+  expect(verbsOf(kubectl)).toEqual(['create', 'exec', 'delete']);
+});
