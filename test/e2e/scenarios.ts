@@ -89,6 +89,8 @@ import { checkPerformance } from './plugin/performance-check.ts';
 import { usage } from './plugin/usage-analysis.ts';
 import { disaster } from './recovery/lost-kubernetes-cluster.ts';
 import { dnsOutage, stalledDisks } from './outages/dns-and-stalled-disks.ts';
+import { disasterGuide, pointInTimeGuide, quorumGuide } from './recovery/guides.ts';
+import { ctlLogins } from './plugin/ctl-logins.ts';
 import { historyRestore } from './recovery/point-in-time.ts';
 import { historyRestoreTest } from './backups/restore-tests.ts';
 import { history, historyOnVolume } from './backups/continuous-backup.ts';
@@ -212,6 +214,10 @@ export const scenarios: readonly Scenario[] = [
   ...troubledMoveIn,
   plugin,
   releasedPlugin,
+  ctlLogins,
+  pointInTimeGuide,
+  disasterGuide,
+  quorumGuide,
   quickstart,
   ...correctedSpecs,
   ...policies,

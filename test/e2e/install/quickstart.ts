@@ -8,10 +8,11 @@ import { applicationFiles } from '../../../tools/build/operator-image.ts';
 import { exec } from '../../../tools/cluster/exec.ts';
 import { makeRelease } from '../../../tools/release/release.ts';
 import { blocksOf, commandsOf, testedByOf, type Command } from '../../support/documents/commands.ts';
-import { openShell, type Shell } from '../../support/documents/shell.ts';
+import type { Shell } from '../../support/documents/shell.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { podKind } from '../../support/e2e/kinds.ts';
 import { installOperatorVersion, operatorNamespace, operatorPodNames } from '../../support/e2e/operator.ts';
+import { shellOf } from '../../support/e2e/production.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 
 const isInstallation = ({ text }: Command): boolean => text.includes(' dist/');
@@ -52,11 +53,6 @@ export const releaseFiles: Scenario = {
     );
   },
 };
-
-async function shellOf(run: ScenarioRun): Promise<Shell> {
-  const kubeconfig = await run.kubectl(['config', 'view', '--raw', '--flatten', '--minify']);
-  return openShell({ kubectl: run.local?.kubectlPath ?? 'kubectl', kubeconfig, namespace: run.namespace });
-}
 
 async function follow(run: ScenarioRun, shell: Shell, isWanted: (command: Command) => boolean): Promise<void> {
   for (const block of blocksOf('docs/quickstart.md')) {

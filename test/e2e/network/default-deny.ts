@@ -1,15 +1,15 @@
 // The production sample in a namespace that blocks all connections by default, with the policies of the sample for
 // that. Only the profile `cloud` enforces them, so only there does a scenario expect a connection to fail.
-import { etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
-import { applyDefaultDeny, readSample } from '../../support/e2e/cloud.ts';
-import { conditionOf, sharedResources, untilCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
+import { applyDefaultDeny } from '../../support/e2e/cloud.ts';
+import { conditionOf, untilCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { etcdctlAsAdmin, putAsAdmin, secureSpec, waitUntilRecorded } from '../../support/e2e/histories.ts';
 import { etcdClusters, etcdSnapshots, networkPolicyKind } from '../../support/e2e/kinds.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import { createNamespace, removeNamespace } from '../../support/e2e/namespace.ts';
-import { createS3Credentials, createSecret, startExternalS3, startS3 } from '../../support/e2e/s3.ts';
+import { applyProduction } from '../../support/e2e/production.ts';
+import { createSecret, startExternalS3, startS3 } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createSnapshot } from '../../support/e2e/snapshots.ts';
 import { expectServedThroughout } from '../../support/e2e/under-writer.ts';
@@ -69,24 +69,15 @@ export const migrationUnderDefaultDeny: Scenario = {
  * Creates the sample under the name `etcd`, for three small nodes and with the users of the tests. Resolves when its
  * first snapshot has passed the restore test, and the continuous backup runs.
  */
-async function startProduction(run: ScenarioRun, { s3 }: Destination): Promise<Writer> {
+async function startProduction(run: ScenarioRun, destination: Destination): Promise<Writer> {
   const { api, namespace } = run;
-  const edits = { 'ame: production': 'ame: etcd', 'size: 5': 'size: 3', 'minDomains: 5': 'minDomains: 3' };
-  const [cluster, schedule] = await readSample(run, 'production.yaml', edits);
-  Object.assign(cluster.spec, { auth: secureSpec.auth, resources: sharedResources });
-  cluster.spec.backup.destination.s3 = s3;
-  await createS3Credentials(run);
   await createSecret(run, 'login', { password: 'the-password' });
-  await api.apply(etcdClusters, cluster);
-  await api.apply(etcdSnapshotSchedules, schedule);
-  run.atEnd(async () => {
-    await api.patch(etcdClusters, { namespace, name: 'etcd' }, { spec: { deletionProtection: false } });
-  });
+  await applyProduction(run, 'etcd', destination, { auth: secureSpec.auth });
   await waitUntilSettled(run, 'etcd');
   const writer = await startWriter(run, 'etcd', { rate: 5 });
   const message = await until('the first snapshot of the schedule', async () => {
     const all = await api.list(etcdSnapshots, { namespace });
-    const { status } = all.find(({ metadata }) => metadata.name.startsWith(schedule.metadata.name)) ?? {};
+    const { status } = all.find(({ metadata }) => metadata.name.startsWith('etcd-nightly')) ?? {};
     return status?.result === 'Succeeded' ? { is: status.message ?? '' } : { seen: status?.message ?? 'none' };
   });
   run.logProgress(message);

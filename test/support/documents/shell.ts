@@ -1,10 +1,11 @@
-// Runs the commands of the documents as they are, in bash, with kubectl in a namespace of its own.
+// Runs the commands of the documents as they are, in bash, with kubectl and the plugin in a namespace of its own.
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { checkout } from '../../../tools/build/catalog.mjs';
+import { writeScript } from '../../../tools/build/plugin.ts';
 import type { Command } from './commands.ts';
 
 /** Runs documented commands in bash, in a temporary folder, and checks their output against the documentation. */
@@ -32,10 +33,14 @@ export async function openShell({ kubectl, kubeconfig, namespace }: ShellOptions
   await symlink(join(checkout, 'manifests'), join(folder, 'manifests'));
   const KUBECONFIG = join(folder, 'kubeconfig');
   await writeFile(KUBECONFIG, kubeconfigWithNamespace(kubeconfig, namespace), { mode: 0o600 });
-  const PATH = [dirname(kubectl), process.env['PATH'] ?? ''].join(delimiter);
+  await writeScript(join(folder, 'kubectl-etcdc'), `exec "${process.execPath}" "${checkout}src/plugin/main.ts" "$@"`);
+  const PATH = [folder, dirname(kubectl), process.env['PATH'] ?? ''].join(delimiter);
   const bash = (script: string) =>
     new Promise<string>((resolve, reject) => {
-      const options = { cwd: folder, env: { PATH, KUBECONFIG, HOME: folder } };
+      const options = {
+        cwd: folder,
+        env: { PATH, KUBECONFIG, HOME: folder, NODE_COMPILE_CACHE: join(folder, 'compiled') },
+      };
       execFile('bash', ['-euo', 'pipefail', '-c', `exec 2>&1\n${script}`], options, (error, output) => {
         if (error === null) resolve(output);
         else reject(new Error(`${script}\nends with code ${String(error.code)}:\n${output}`));
@@ -63,7 +68,7 @@ function kubeconfigWithNamespace(kubeconfig: string, namespace: string): string 
 }
 
 /** Removes a trailing `-w` from a kubectl command, which would otherwise run until a user ends it. */
-const withoutWatchFlag = (text: string): string => text.replace(/ -w$/, '');
+const withoutWatchFlag = (text: string): string => text.replace(/ -w$/gm, '');
 
 /**
  * The first line of a command's documented output, which has headings or an answer. Tests compare only this: later
