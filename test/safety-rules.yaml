@@ -248,6 +248,7 @@ test/unit/controllers/cluster/observe/image-pod.test.ts:
 test/unit/controllers/cluster/assess/running-timers.test.ts:
   - what the last operator has not seen for long does not count
 test/unit/controllers/cluster/observe/join.test.ts:
+  - no running Pod is patched for a label that no selector needs
   - a member whose image is possibly missing is not ready to start
   - a foreign Pod with the name of a member is not the member
 test/unit/controllers/cluster/loop/membership/late-announcement.test.ts:
@@ -877,6 +878,8 @@ test/unit/controllers/operation/come-back.test.ts:
   - an operation that came back from a backup changes nothing
 test/unit/controllers/operation/controller.test.ts:
   - one operator works in a namespace
+test/unit/controllers/operation/leftover.test.ts:
+  - an operation never runs on a later cluster with the same name
 test/unit/controllers/operation/on-members.test.ts:
   - no rule works on an operation that waits to begin
 test/unit/controllers/operation/recover-quorum.test.ts:

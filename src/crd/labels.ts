@@ -5,6 +5,11 @@ import { group } from './kinds.ts';
 export const labels = {
   name: 'app.kubernetes.io/name',
   managedBy: 'app.kubernetes.io/managed-by',
+  /**
+   * On all that is created for a cluster: its name. That includes backups, so no command that we print deletes by it.
+   * It is in no selector of the operator, and objects can lack it.
+   */
+  partOf: `${group}/part-of`,
   cluster: `${group}/cluster`,
   clusterUID: `${group}/cluster-uid`,
   member: `${group}/member`,

@@ -181,6 +181,9 @@ export interface CrdVersion {
 /** Whether an object has no owner, as after a deletion with cascade=orphan, or a restore by a backup tool. */
 export const hasNoOwner = ({ metadata }: KubeObject): boolean => (metadata?.ownerReferences ?? []).length === 0;
 
+export const hasLabels = ({ metadata }: KubeObject, wanted: Readonly<Record<string, string>>): boolean =>
+  Object.entries(wanted).every(([name, value]) => metadata?.labels?.[name] === value);
+
 export const findPodCondition = (pod: Pod, type: string) => pod.status?.conditions?.find((c) => c.type === type);
 
 /** Whether init containers have yet to finish. Velero adds one that waits until the files are back in the volumes. */

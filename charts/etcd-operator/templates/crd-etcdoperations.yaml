@@ -580,6 +580,10 @@ spec:
                   format: int64
                   default: -1
                   description: "The generation of the spec that this status is about. -1: the operator has not seen the object yet."
+                clusterUID:
+                  type: string
+                  maxLength: 64
+                  description: UID of the EtcdCluster. The task never runs on a later cluster with the same name.
                 startTime:
                   type: string
                   format: date-time

@@ -3,6 +3,7 @@
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
+import { isLeftoverOperation } from '../../crd/helpers/operation-cluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { operationIdentityOf, requestTimeOf } from '../../crd/helpers/operation-ref.ts';
 import { isRestoredObject } from '../../crd/helpers/origin.ts';
@@ -158,7 +159,7 @@ function readObjects(sources: CertificateSources, cluster: EtcdCluster, at: Requ
   return Promise.all([
     readStoredCertificates(kube, cluster, domain),
     readCertManagerCertificate(kube, cluster, 'client'),
-    readRotationRequest(sources, at, now()),
+    readRotationRequest(sources, cluster, at, now()),
     kube.list(podKind, { ...mine, maxBytes: maxClusterListBytes }),
     kube.list(claimKind, { ...mine, maxBytes: maxClusterListBytes }),
   ]);
@@ -228,11 +229,13 @@ const nameConflictMessage = (object: string): string =>
 /** Reads when the newest open RotateCertificates operation of the cluster was asked for. */
 async function readRotationRequest(
   { kube, operations = new OpenOperations() }: CertificateSources,
+  cluster: EtcdCluster,
   at: Required<Name>,
   now: number,
 ): Promise<Pick<ObservedCertificates, 'rotationAskedAt'>> {
   const asked = (await operations.listForCluster(kube, at, true))
     .filter((operation) => operation.spec.type === 'RotateCertificates' && !isRestoredObject(operation))
+    .filter((operation) => !isLeftoverOperation(operation, cluster))
     .map((operation) => requestTimeOf(operationIdentityOf(operation)))
     // Ignores a request that is dated in the future until its controller corrects the date: each new CA would count as
     // older than it.

@@ -200,6 +200,7 @@ export function certificateMetadataOf({ metadata, spec }: EtcdCluster, name: str
       ...inherited.labels,
       [labels.name]: 'etcd',
       [labels.managedBy]: 'etcd-operator',
+      [labels.partOf]: metadata?.name ?? '',
       [labels.cluster]: metadata?.name ?? '',
       [labels.clusterUID]: metadata?.uid ?? '',
     },

@@ -177,7 +177,12 @@ function buildBaseSnapshot({ cluster, bases }: ObservedHistory): EtcdSnapshot {
     metadata: {
       namespace,
       name: `${name}-base-${suffix}`,
-      labels: { [labels.name]: 'etcd', [labels.managedBy]: 'etcd-operator', [labels.baseOf]: name },
+      labels: {
+        [labels.name]: 'etcd',
+        [labels.managedBy]: 'etcd-operator',
+        [labels.partOf]: name,
+        [labels.baseOf]: name,
+      },
     },
     spec: {
       clusterName: name,

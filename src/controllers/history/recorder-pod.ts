@@ -112,7 +112,7 @@ export function historyObjectMetadata({ metadata }: EtcdCluster, name: string): 
   return {
     name,
     namespace,
-    labels: { [labels.name]: historyAppName, [labels.records]: owner },
+    labels: { [labels.name]: historyAppName, [labels.partOf]: owner, [labels.records]: owner },
     ownerReferences: [{ apiVersion, kind: etcdClusters.kind, name: owner, uid, controller: true }],
   };
 }

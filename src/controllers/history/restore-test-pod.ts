@@ -39,7 +39,8 @@ export interface RestoreTestInput {
 export function buildRestoreTestPods(input: RestoreTestInput): PodVariants {
   const { cluster, name, program } = input;
   const { spec } = cluster;
-  const metadata = { ...historyObjectMetadata(cluster, name), labels: restoreTestLabels };
+  const own = { ...restoreTestLabels, [labels.partOf]: cluster.metadata?.name ?? '' };
+  const metadata = { ...historyObjectMetadata(cluster, name), labels: own };
   const work = restoreTestPodSpec(input);
   return podVariantsOf(spec, (placement) =>
     buildAgentPod({ spec, metadata, work, pullSecrets: program.pullSecrets, placement }),

@@ -15,12 +15,12 @@ import type { ObservedOperation } from './observed.ts';
 import { inProgress, type OperationProgress } from './progress.ts';
 
 /** The metadata of an object that the operation owns. `app`: for `app.kubernetes.io/name`. */
-export function ownedByOperation({ metadata }: EtcdOperation, object: string, app: string): ObjectMeta {
+export function ownedByOperation({ metadata, spec }: EtcdOperation, object: string, app: string): ObjectMeta {
   const { namespace = '', name = '', uid = '' } = metadata ?? {};
   return {
     name: object,
     namespace,
-    labels: { [labels.name]: app, [labels.operation]: name },
+    labels: { [labels.name]: app, [labels.partOf]: spec.clusterName, [labels.operation]: name },
     ownerReferences: [{ apiVersion, kind: etcdOperations.kind, name, uid, controller: true }],
   };
 }

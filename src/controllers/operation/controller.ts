@@ -2,11 +2,13 @@
 // for. Only the types that read single keys in a history, CheckPerformance and AnalyzeUsage have an agent of their own.
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
+import { annotations } from '../../crd/labels.ts';
+import { operationLabels } from '../../crd/helpers/operation-cluster.ts';
 import { originAnnotationToWrite } from '../../crd/helpers/origin.ts';
 import { natureOf } from '../../crd/reasons.ts';
-import { orAbsent } from '../../kube/absent.ts';
+import { ignoreRefusal, orAbsent } from '../../kube/absent.ts';
 import type { EventContent } from '../../kube/events.ts';
-import { podKind } from '../../kube/objects.ts';
+import { hasLabels, podKind, type ObjectMeta } from '../../kube/objects.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
 import { earlierTime, type ClockReading } from '../../values/time.ts';
 import { readClock } from '../../kube/operator-clock.ts';
@@ -14,7 +16,7 @@ import { createFirstAcceptedPod } from '../agent-pod/create.ts';
 import type { Controller } from '../runtime/loop.ts';
 import { startController, type ControllerDefinition } from '../runtime/generic-controller.ts';
 import { clockOf, type ControllerOptions } from '../runtime/options.ts';
-import { writeAnnotation, type GuardedWriter } from '../runtime/status.ts';
+import type { GuardedWriter } from '../runtime/status.ts';
 import { agentNotStarted } from './agent.ts';
 import { prepareNamesSecret, saveFoundNames, saveStoredNames } from './names-secret.ts';
 import { observeOperation, type OperationSources } from './observe.ts';
@@ -58,11 +60,19 @@ export const startOperationController = (options: ControllerOptions & Pick<Opera
  * to live.
  */
 function idleDurationMs(operation: EtcdOperation, clock: ClockReading): number {
-  if (operation.status?.completionTime === undefined || originAnnotationToWrite(operation) !== undefined) return 0;
+  if (operation.status?.completionTime === undefined || missingMetadata(operation) !== undefined) return 0;
   const o = { ...clock, operation, pods: {} };
   const plan = planOperation(o);
   if (plan.kind !== 'over' || !deepEqual(reportOperation(o, plan), operation.status)) return 0;
   return nextOperationReconcileMs(o, plan) ?? Infinity;
+}
+
+/** The labels and the origin annotation of an operation. Undefined if it has them. */
+function missingMetadata(operation: EtcdOperation): ObjectMeta | undefined {
+  const labels = operationLabels(operation.spec.clusterName);
+  const origin = originAnnotationToWrite(operation);
+  if (origin !== undefined) return { labels, annotations: { [annotations.origin]: origin } };
+  return hasLabels(operation, labels) ? undefined : { labels };
 }
 
 /**
@@ -94,7 +104,7 @@ function operationEvent(plan: OperationPlan): EventContent | undefined {
 }
 
 /**
- * Executes an EtcdOperation's plan: writes its origin annotation, creates or deletes its agent Pods, or deletes it
+ * Executes an EtcdOperation's plan: writes its labels and its origin, creates or deletes its agent Pods, or deletes it
  * after its time to live.
  */
 async function actOnOperation(
@@ -103,13 +113,14 @@ async function actOnOperation(
   plan: OperationPlan,
 ): Promise<void> {
   const { name = '', namespace = '', uid = '' } = operation.metadata ?? {};
-  const origin = originAnnotationToWrite(operation);
+  const missing = missingMetadata(operation);
   if (plan.kind === 'delete') {
     mayWrite(namespace);
     await kube.delete(etcdOperations, { namespace, name }, uid);
-  } else if (origin !== undefined) {
+  } else if (missing !== undefined) {
     mayWrite(namespace);
-    await writeAnnotation(kube, etcdOperations, operation, origin);
+    // A policy or an older role that refuses this stops no work.
+    await ignoreRefusal(orAbsent(kube.patch(etcdOperations, { namespace, name }, { metadata: { uid, ...missing } })));
   }
   if ('starts' in plan) await prepareNamesSecret({ kube, mayWrite }, operation);
   if ('reason' in plan) await actOnAgents({ kube, mayWrite }, namespace, plan);

@@ -5,6 +5,7 @@ import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster, MemberStatus } from '../../crd/schema/etcdcluster.ts';
 import type { OperationType } from '../../crd/schema/etcdoperation.ts';
 import { isRecreatedFromGit } from '../../crd/helpers/gitops.ts';
+import { isLeftoverOperation } from '../../crd/helpers/operation-cluster.ts';
 import { requestTimeOf, operationIdentityOf, refersToOperation } from '../../crd/helpers/operation-ref.ts';
 import { isRestoredObject } from '../../crd/helpers/origin.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
@@ -27,6 +28,7 @@ import {
 import { recoverQuorumProgress } from './recovery.ts';
 import {
   hasOperationBegun,
+  leftoverProgress,
   ownRecovery,
   progressAfterDataReplaced,
   whyAuthStays,
@@ -82,7 +84,8 @@ export function planOperation(o: ObservedOperation): OperationPlan {
   if (status?.completionTime !== undefined) return planAfterCompletion(o, parseTimeMs(status.completionTime));
   if (o.isNamespaceEnding === true)
     return { kind: 'waiting', reason: 'NamespaceDeleting', message: reasons.NamespaceDeleting.meaning };
-  return isRestoredObject(o.operation) ? refusedProgress('CameBack', cameBackMessage) : progressOfType(o);
+  if (isRestoredObject(o.operation)) return refusedProgress('CameBack', cameBackMessage);
+  return isLeftoverOperation(o.operation, o.cluster) ? leftoverProgress(o) : progressOfType(o);
 }
 
 function progressOfType(o: ObservedOperation): OperationProgress {

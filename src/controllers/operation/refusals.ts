@@ -8,12 +8,20 @@ import { needsAuthInData } from '../../crd/helpers/tenants.ts';
 import { quorumSize } from '../../etcd/quorum.ts';
 import { withJumpWarning } from '../../etcd/restore.ts';
 import { restrictionsOf, violationOfRestore } from '../../crd/helpers/destination-policy.ts';
+import { isNotBeingDeleted } from './agent.ts';
 import type { ObservedOperation } from './observed.ts';
 import { refusedProgress, waitingProgress, type OperationProgress } from './progress.ts';
 
 /** Whether the operation has a start time. From then on, the controller of clusters works on the task. */
 export const hasOperationBegun = ({ operation }: ObservedOperation): boolean =>
   operation.status?.startTime !== undefined;
+
+/** Ends an operation whose cluster is gone, and its agents: they would reach a later cluster at the same address. */
+export function leftoverProgress({ operation, agents = [] }: ObservedOperation): OperationProgress {
+  const { clusterName } = operation.spec;
+  const message = `This operation was for an EtcdCluster ${clusterName} that no longer exists. To run the task on a later cluster with that name, create another operation.`;
+  return { kind: 'refused', reason: 'OtherCluster', message, ends: agents.filter(isNotBeingDeleted) };
+}
 
 /**
  * Refuses an EtcdOperation whose `spec.clusterID` is not the cluster's current etcd cluster ID, or waits until there is
@@ -25,7 +33,7 @@ export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): 
   if (clusterID === wanted) return undefined;
   const replaced = recoveries.find((each) => each.clusterID === wanted);
   if (replaced !== undefined) return refusedProgress('OtherCluster', alreadyReplaced(o, replaced));
-  if (hasOperationBegun(o)) return { kind: 'refused', reason: 'OtherCluster', message: recreatedMessage };
+  if (hasOperationBegun(o)) return { kind: 'refused', reason: 'OtherCluster', message: otherDataMessage };
   // A cluster that takes over old PVCs gets their ID.
   return clusterID === undefined
     ? waitingProgress('NotBootstrapped', 'the cluster has no cluster ID yet')
@@ -86,7 +94,7 @@ export function whyTargetNeeded(
   );
 }
 
-const recreatedMessage = 'The EtcdCluster was deleted and created again before this operation was complete.';
+const otherDataMessage = 'The cluster got another cluster ID before this operation was complete.';
 
 /**
  * The result of a Restore or RecoverQuorum operation that has given the cluster other data. Undefined until the cluster

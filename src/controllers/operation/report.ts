@@ -4,6 +4,7 @@ import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
 import { healthConditions, pendingHealthOf, stallOf, timeReconcilingMs, type Health } from '../../crd/health.ts';
 import { isRecreatedFromGit } from '../../crd/helpers/gitops.ts';
 import { statusWithoutNames } from '../../crd/helpers/key-names.ts';
+import { clusterUIDOf, isLeftoverOperation } from '../../crd/helpers/operation-cluster.ts';
 import type { EtcdOperationStatus, OperationResult, OperationType } from '../../crd/schema/etcdoperation.ts';
 import type { Condition } from '../../crd/schema/status.ts';
 import { truncate } from '../../values/sentence.ts';
@@ -30,7 +31,8 @@ function ttlNotices({ operation, now }: ObservedOperation): readonly Condition[]
 }
 
 function progressStatus(o: ObservedOperation, plan: OperationProgress): EtcdOperationStatus {
-  const { operation, cluster, now } = o;
+  const { operation, now } = o;
+  const cluster = isLeftoverOperation(operation, o.cluster) ? undefined : o.cluster;
   const result = resultByKind[plan.kind];
   const isOver = result !== undefined;
   const { startTime } = operation.status ?? {};
@@ -44,6 +46,7 @@ function progressStatus(o: ObservedOperation, plan: OperationProgress): EtcdOper
   };
   return withoutUndefined<EtcdOperationStatus>({
     observedGeneration: operation.metadata?.generation ?? 0,
+    clusterUID: clusterUIDOf(operation) ?? cluster?.metadata?.uid,
     startTime: isAccepted ? sinceOrNow(startTime, now) : undefined,
     completionTime: isOver ? rfc3339(now) : undefined,
     result,

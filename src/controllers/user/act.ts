@@ -3,7 +3,7 @@ import { clusterOfUser } from '../../crd/helpers/access.ts';
 import { withRemovals, withTemplate } from '../../crd/helpers/secret-template.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
-import { annotations } from '../../crd/labels.ts';
+import { annotations, labels } from '../../crd/labels.ts';
 import { KubeError } from '../../errors.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { secretKind, type ObjectMeta } from '../../kube/objects.ts';
@@ -14,7 +14,7 @@ import type { GuardedWriter } from '../runtime/status.ts';
 import type { ObservedUserSecret } from './observed.ts';
 import { readTrustedIssuer, deriveUserPassword, type UserSources } from './offer.ts';
 import type { UserPlan, WriteSecretStep } from './plan.ts';
-import { userSecretLabels, userSecretNameOf, userSecretType } from './secret.ts';
+import { partOfValue, userSecretLabels, userSecretNameOf, userSecretType } from './secret.ts';
 
 export async function actOnUser(
   sources: UserSources,
@@ -83,7 +83,7 @@ function secretMetadata(
   const others = (found?.owners ?? []).filter((owner) => owner.uid !== uid);
   const controller = !others.some((owner) => owner.controller === true);
   return {
-    labels: userSecretLabels(user),
+    labels: { ...userSecretLabels(user), [labels.partOf]: partOfValue(user) },
     annotations: { [annotations.replacements]: String(replacements) },
     ownerReferences: [{ apiVersion: etcdUsers.apiVersion, kind: etcdUsers.kind, name, uid, controller }, ...others],
   };

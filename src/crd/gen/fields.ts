@@ -887,6 +887,7 @@ export const fields = {
     'spec.ttlAfterFinished',
     'status',
     'status.observedGeneration',
+    'status.clusterUID',
     'status.startTime',
     'status.completionTime',
     'status.result',

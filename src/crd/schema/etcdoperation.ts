@@ -164,6 +164,9 @@ const operationStatusSchema = object(
   'The progress. Only the operator writes it.',
   {
     observedGeneration,
+    clusterUID: Type.Optional(
+      text('UID of the EtcdCluster. The task never runs on a later cluster with the same name.', { maxLength: 64 }),
+    ),
     startTime: Type.Optional(time('When the operator started the task.')),
     completionTime: Type.Optional(
       time('When the task ended. The task never runs again after this time. Written once.'),

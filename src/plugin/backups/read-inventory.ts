@@ -108,7 +108,11 @@ function inventoryPod(cluster: EtcdCluster, program: AgentProgram): Pod {
   };
   return buildAgentPod({
     spec,
-    metadata: { namespace, generateName: `${name}-backups-`, labels: { [labels.name]: 'etcd-backups' } },
+    metadata: {
+      namespace,
+      generateName: `${name}-backups-`,
+      labels: { [labels.name]: 'etcd-backups', [labels.partOf]: name },
+    },
     work: { containers: [container], volumes: store.map(({ volume }) => volume), affinity, activeDeadlineSeconds: 900 },
     pullSecrets: program.pullSecrets,
     placement: 'Apart',

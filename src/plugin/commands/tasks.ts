@@ -2,6 +2,7 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations, etcdSnapshots, group } from '../../crd/kinds.ts';
+import { labels } from '../../crd/labels.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { printableLines } from '../../values/printable.ts';
 import {
@@ -41,7 +42,12 @@ export type OperationRequest = Omit<EtcdOperationSpec, 'clusterName'>;
 export async function createOperation(call: Invocation, cluster: EtcdCluster, task: OperationRequest): Promise<void> {
   const consequence = consequenceOf(task, clusterDisplayKey(cluster));
   if (consequence !== undefined && !isDryRun(call)) await confirm(call, consequence);
-  await startTask(call, cluster, etcdOperations, operationManifest(cluster, `${task.type.toLowerCase()}-`, task));
+  const generateName = `${task.type.toLowerCase()}-`;
+  // A printed manifest is for whichever cluster has the name when somebody applies it.
+  const manifest = isDryRun(call)
+    ? taskManifest(cluster, etcdOperations, generateName, task)
+    : operationManifest(cluster, generateName, task);
+  await startTask(call, cluster, etcdOperations, manifest);
 }
 
 /** Creates an EtcdOperation or EtcdSnapshot, and says how to follow it, or with --wait follows it. */
@@ -63,8 +69,9 @@ async function startTask(
   call.say(printableLines([status.message ?? '']));
 }
 
+/** An EtcdOperation for this very cluster. With its UID, it runs on no later one, even if no operator sees it before. */
 export const operationManifest = (cluster: EtcdCluster, generateName: string, task: OperationRequest): Manifest =>
-  taskManifest(cluster, etcdOperations, generateName, task);
+  taskManifest(cluster, etcdOperations, generateName, task, { [labels.clusterUID]: cluster.metadata?.uid ?? '' });
 
 /** The manifest of each EtcdOperation and EtcdSnapshot of the plugin. Its name is generated, so the task runs once. */
 const taskManifest = (
@@ -72,9 +79,14 @@ const taskManifest = (
   { apiVersion, kind }: Kind<KubeObject>,
   generateName: string,
   task: object,
+  moreLabels: Readonly<Record<string, string>> = {},
 ): Manifest => ({
   apiVersion,
   kind,
-  metadata: { namespace: metadata?.namespace ?? '', generateName },
+  metadata: {
+    namespace: metadata?.namespace ?? '',
+    generateName,
+    labels: { [labels.partOf]: metadata?.name ?? '', ...moreLabels },
+  },
   spec: { clusterName: metadata?.name ?? '', ...task },
 });

@@ -62,6 +62,7 @@ describe('the commands of', () => {
       'kubectl apply -f manifests/samples/cluster.yaml',
       reported('etcdclusters/etcd', { clusterID: 'cafe' }),
       ...(page === 'docs/users.md' ? [enableAuthentication] : []),
+      ...(page === 'docs/maintenance.md' ? ['kubectl apply -f manifests/samples/production.yaml'] : []),
     ];
     await shell.run(before.map((text) => ({ text, output: '' })));
     for (const block of blocksOf(page)) {

@@ -68,7 +68,12 @@ export const imagePodMetadata = (
   name: imagePodName(member),
   namespace: cluster.namespace,
   // Without the UID of the cluster, which Services and the PodDisruptionBudget select: this Pod is no member.
-  labels: { [labels.name]: appName, [labels.cluster]: cluster.name, [labels.imagesFor]: member },
+  labels: {
+    [labels.name]: appName,
+    [labels.partOf]: cluster.name,
+    [labels.cluster]: cluster.name,
+    [labels.imagesFor]: member,
+  },
   ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: member, uid, controller: true, blockOwnerDeletion: false }],
 });
 

@@ -45,6 +45,7 @@ export const restoreAppName = 'etcd-restore';
 export const clusterLabels = (cluster: ClusterName): Record<string, string> => ({
   [labels.name]: 'etcd',
   [labels.managedBy]: 'etcd-operator',
+  [labels.partOf]: cluster.name,
   [labels.cluster]: cluster.name,
   [labels.clusterUID]: cluster.uid,
 });

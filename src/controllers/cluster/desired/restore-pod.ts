@@ -137,7 +137,12 @@ export function buildRestorePod(input: RestoreContainerInput, podHash: string, w
     name: restorePodName(member),
     namespace: cluster.namespace,
     // No label that a Service or the PodDisruptionBudget selects: this Pod is no member.
-    labels: { [labels.name]: restoreAppName, [labels.cluster]: cluster.name, [labels.restores]: member },
+    labels: {
+      [labels.name]: restoreAppName,
+      [labels.partOf]: cluster.name,
+      [labels.cluster]: cluster.name,
+      [labels.restores]: member,
+    },
     annotations: { [annotations.podHash]: podHash },
     ownerReferences: ownerReferences(cluster),
   };

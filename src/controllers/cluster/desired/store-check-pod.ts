@@ -43,7 +43,12 @@ export function storeCheckPods(input: StoreCheckInput): PodVariants {
   const metadata = {
     name: storeCheckPodName(name),
     namespace,
-    labels: { [labels.name]: 'etcd-store-check', [labels.cluster]: name, [labels.restores]: name },
+    labels: {
+      [labels.name]: 'etcd-store-check',
+      [labels.partOf]: name,
+      [labels.cluster]: name,
+      [labels.restores]: name,
+    },
     annotations: { [annotations.podHash]: storeCheckHash(input) },
     ownerReferences: ownerReferences(input.cluster),
   };

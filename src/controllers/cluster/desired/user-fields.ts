@@ -1,6 +1,6 @@
 // The metadata that the spec sets on objects, and whether a live object is as desired.
 import { apiVersion, etcdClusters } from '../../../crd/kinds.ts';
-import { annotations } from '../../../crd/labels.ts';
+import { annotations, labels as ownLabels } from '../../../crd/labels.ts';
 import { isReservedAnnotation, isReservedLabel } from '../../../crd/schema/patterns.ts';
 import type { Patch } from '../../../kube/kube.ts';
 import type { KubeObject, ObjectMeta } from '../../../kube/objects.ts';
@@ -172,6 +172,8 @@ type Path = readonly string[];
  */
 function fieldMatches(live: unknown, desired: unknown, path: Path): boolean {
   if (isAbsent(desired)) return true;
+  // Only people select by this label, so its absence is worth no write, least of all in an outage.
+  if (isAbsent(live) && path.at(-1) === ownLabels.partOf) return true;
   if (Array.isArray(desired)) return Array.isArray(live) ? listMatches(live, desired, path) : desired.length === 0;
   if (isObject(desired)) return objectMatches(live, desired, path);
   return live === desired || isSameQuantity(live, desired, path);

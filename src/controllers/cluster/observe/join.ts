@@ -9,6 +9,7 @@ import {
   type KubeObject,
   type Pod,
   type Service,
+  hasLabels,
 } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { listedMembers } from '../assess/members.ts';
@@ -31,7 +32,6 @@ import { imageToStart } from '../observed/container.ts';
 import { imagePodFacts, type ImagePodFacts } from '../observed/image-pod.ts';
 import { latchOf } from '../observed/latch.ts';
 import { serviceFacts, ticketFacts, type ObservedMember } from '../observed/member.ts';
-import { hasLabels } from '../observed/metadata.ts';
 import { quotaBytesOf, podFacts, type PodFacts } from '../observed/pod.ts';
 import { restorePodFacts, type RestorePodFacts } from '../observed/restore/restore.ts';
 import { retainedClaim, retainedPod, type RetainedObject } from '../observed/retained.ts';
@@ -97,7 +97,7 @@ function joinMember(cluster: ClusterName, parts: MemberObjects, reads: KubeReads
       ...claimLabelFacts(cluster, name, claim),
     },
     claimGone: isGone(reads.found[name]),
-    pod: pod && { ...podFacts(pod), ...labelFacts(cluster, name, pod), ...earlyTicketFacts(parts, reads) },
+    pod: pod && { ...podFacts(pod), ...podLabelFacts(cluster, name, pod), ...earlyTicketFacts(parts, reads) },
     podGone: isGone(reads.foundPods[name]),
     volumeLeft: volumeLeftOf(reads, parts),
     imagePod,
@@ -130,6 +130,12 @@ function withQuotaOfPod(answer: MemberAnswer | undefined, pod: Pod | undefined):
 /** Sets `unlabelled` if a Kubernetes object of a member lacks one of the member's labels, or has a wrong value. */
 const labelFacts = (cluster: ClusterName, name: string, object: KubeObject): { unlabelled?: true } =>
   hasLabels(object, memberLabels(cluster, name)) ? {} : { unlabelled: true };
+
+/** A Pod can do without `partOf`: under some admission policies, a patch of its labels restarts the member. */
+function podLabelFacts(cluster: ClusterName, name: string, pod: Pod): { unlabelled?: true } {
+  const { [labels.partOf]: _, ...needed } = memberLabels(cluster, name);
+  return hasLabels(pod, needed) ? {} : { unlabelled: true };
+}
 
 /**
  * Sets `unlabelled` only for a ticket with this cluster's UID. One with another UID is adopted, or is among

@@ -5,6 +5,7 @@ import { etcdClusters } from '../../../crd/kinds.ts';
 import { labels } from '../../../crd/labels.ts';
 import { isTooLarge, KubeError } from '../../../errors.ts';
 import { orAbsent } from '../../../kube/absent.ts';
+import { isLeftoverOperation } from '../../../crd/helpers/operation-cluster.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
 import { maxClusterListBytes } from '../../../kube/limits.ts';
 import {
@@ -127,7 +128,7 @@ export async function observeLabelled(
     configMaps,
     services,
     budget,
-    tasks: openTasks(operations),
+    tasks: openTasks(operations.filter((operation) => !isLeftoverOperation(operation, cluster.value))),
   };
 }
 

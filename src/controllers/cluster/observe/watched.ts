@@ -1,6 +1,6 @@
 // Which objects the watches report. Lists select by the name of the cluster, and so can find more. Pure.
 import { labels } from '../../../crd/labels.ts';
-import { hasLabels } from '../observed/metadata.ts';
+import { hasLabels } from '../../../kube/objects.ts';
 import { allPodsOf, type LabelledObjects } from './kube.ts';
 
 /** The selector of the watches for the objects of all clusters. */

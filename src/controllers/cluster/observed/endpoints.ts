@@ -1,6 +1,5 @@
 // Compares the EndpointSlices of the client Service with the Pods that belong in them. Pure.
-import { findPodCondition, type EndpointSlice, type Pod, type Service } from '../../../kube/objects.ts';
-import { hasLabels } from './metadata.ts';
+import { findPodCondition, hasLabels, type EndpointSlice, type Pod, type Service } from '../../../kube/objects.ts';
 
 export const serviceNameLabel = 'kubernetes.io/service-name';
 

@@ -22,9 +22,6 @@ export const unreservedMetadata = ({ metadata }: KubeObject): LabelsAndAnnotatio
     ),
   });
 
-export const hasLabels = ({ metadata }: KubeObject, wanted: Readonly<Record<string, string>>): boolean =>
-  Object.entries(wanted).every(([name, value]) => metadata?.labels?.[name] === value);
-
 /** The entries whose key matches. Undefined if there are none. */
 export function filterByKey(all: Readonly<Record<string, string>> = {}, isPicked: (name: string) => boolean) {
   const entries = Object.entries(all).filter(([name]) => isPicked(name));

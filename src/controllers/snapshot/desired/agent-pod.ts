@@ -47,8 +47,13 @@ function podMetadata({ snapshot, name, content, task }: SnapshotAgentInput): Obj
   return {
     name,
     namespace,
-    // No label of a cluster: no Service and no PodDisruptionBudget selects this Pod.
-    labels: { [labels.name]: snapshotAppName, [labels.snapshot]: owner, [labels.snapshotUID]: uid },
+    // Without the label `cluster`: no Service and no PodDisruptionBudget selects this Pod.
+    labels: {
+      [labels.name]: snapshotAppName,
+      [labels.partOf]: snapshot.spec.clusterName,
+      [labels.snapshot]: owner,
+      [labels.snapshotUID]: uid,
+    },
     annotations: { [annotations.podHash]: content },
     // Kubernetes deletes dependents of an object that is being deleted. So the Pod that deletes the data has no owner.
     ...(task.kind === 'Delete'

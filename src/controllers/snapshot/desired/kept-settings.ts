@@ -18,7 +18,11 @@ export const keptSettingsKey = 'spec.json';
 export function keptSettingsConfigMap(snapshot: EtcdSnapshot, spec: AgentSpec): ConfigMap {
   const { labels: given = {}, annotations = {} } = spec.inheritedMetadata ?? {};
   const kept = Object.entries(given).filter(([name]) => !isReservedLabelOnClaims(name));
-  const own = { [labels.name]: snapshotAppName, [labels.managedBy]: 'etcd-operator' };
+  const own = {
+    [labels.name]: snapshotAppName,
+    [labels.managedBy]: 'etcd-operator',
+    [labels.partOf]: snapshot.spec.clusterName,
+  };
   const restriction = restrictionText(spec);
   return {
     apiVersion: 'v1',

@@ -213,6 +213,7 @@ test('a snapshot has the template, no owner, and a name that says when it was du
       team: 'a',
       'app.kubernetes.io/name': 'etcd',
       'app.kubernetes.io/managed-by': 'etcd-operator',
+      'etcdoperator.dev/part-of': 'shop',
       'etcdoperator.dev/schedule': 'nightly',
     },
     annotations: { note: 'b' },

@@ -28,6 +28,7 @@ test('has no token, the restricted security context, and no label that selects m
     team: 'db',
     'app.kubernetes.io/name': 'etcd-snapshot',
     'app.kubernetes.io/managed-by': 'etcd-operator',
+    'etcdoperator.dev/part-of': 'shop',
     'etcdoperator.dev/snapshot': 'first',
     'etcdoperator.dev/snapshot-uid': 'u',
   });

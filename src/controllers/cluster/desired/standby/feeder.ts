@@ -61,6 +61,7 @@ export interface FeederInput {
 export const feederLabels = ({ name }: ClusterName): Record<string, string> => ({
   [labels.name]: 'etcd-feeder',
   [labels.managedBy]: 'etcd-operator',
+  [labels.partOf]: name,
   [labels.cluster]: name,
   [labels.feeds]: name,
 });

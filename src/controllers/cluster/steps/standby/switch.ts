@@ -48,7 +48,8 @@ export const switchSteps: StepDefinitions<SwitchStep> = {
   },
   MoveService: {
     execute({ kube }, o, { name, uid, selector, how, owners }) {
-      const unlabelled = { [labels.managedBy]: null, [labels.cluster]: null, [labels.clusterUID]: null };
+      const ours = [labels.managedBy, labels.partOf, labels.cluster, labels.clusterUID];
+      const unlabelled = Object.fromEntries(ours.map((label) => [label, null]));
       const released = owners && { ownerReferences: [...owners], labels: unlabelled };
       const spec = { selector, publishNotReadyAddresses: how !== 'Usual' || null };
       return kube.patch(serviceKind, namespacedName(o, name), {

@@ -6,6 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -29,6 +30,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -209,6 +211,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -235,6 +238,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -261,6 +265,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -287,6 +292,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
   ownerReferences:
@@ -317,6 +323,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
   ownerReferences:
@@ -351,6 +358,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -385,6 +393,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
   ownerReferences:

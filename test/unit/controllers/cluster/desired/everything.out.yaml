@@ -7,6 +7,7 @@ metadata:
     team: shop
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -36,6 +37,7 @@ metadata:
     team: shop
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -243,6 +245,7 @@ metadata:
     team: all
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -273,6 +276,7 @@ metadata:
     team: all
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -303,6 +307,7 @@ metadata:
     team: all
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -333,6 +338,7 @@ metadata:
     team: shop
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
   ownerReferences:
@@ -375,6 +381,7 @@ metadata:
     team: all
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
   ownerReferences:
@@ -414,6 +421,7 @@ metadata:
     team: all
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -453,6 +461,7 @@ metadata:
     team: all
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
   ownerReferences:

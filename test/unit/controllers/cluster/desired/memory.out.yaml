@@ -6,6 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -190,6 +191,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -217,6 +219,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -244,6 +247,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde
@@ -271,6 +275,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
   ownerReferences:
@@ -301,6 +306,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
   ownerReferences:
@@ -335,6 +341,7 @@ metadata:
   labels:
     app.kubernetes.io/name: etcd
     app.kubernetes.io/managed-by: etcd-operator
+    etcdoperator.dev/part-of: shop
     etcdoperator.dev/cluster: shop
     etcdoperator.dev/cluster-uid: 7b0d1c9e-5c5e-4b0a-9d5e-1f2a3b4c5d6e
     etcdoperator.dev/member: shop-abcde

@@ -66,6 +66,7 @@ test('an image Pod runs each image once on the node of the member, and no Servic
   expect(made.metadata?.labels).toEqual({
     'app.kubernetes.io/name': 'etcd',
     'app.kubernetes.io/managed-by': 'etcd-operator',
+    'etcdoperator.dev/part-of': 'shop',
     'etcdoperator.dev/cluster': 'shop',
     'etcdoperator.dev/images-for': 'shop-aaaaa',
   });

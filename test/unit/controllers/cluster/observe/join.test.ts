@@ -6,7 +6,7 @@ import {
   retainedObjects,
   nameConflictsOf,
 } from '../../../../../src/controllers/cluster/observe/join.ts';
-import { clusterLabels, peerURL } from '../../../../../src/controllers/cluster/desired/names.ts';
+import { clusterLabels, memberLabels, peerURL } from '../../../../../src/controllers/cluster/desired/names.ts';
 import { labels } from '../../../../../src/crd/labels.ts';
 import type { KubeReads } from '../../../../../src/controllers/cluster/observe/kube.ts';
 import { nodeFacts } from '../../../../../src/controllers/cluster/observed/node.ts';
@@ -104,6 +104,13 @@ describe('a member', () => {
     const [a] = joined({ found: { [nameOf('a')]: bare } }, membership('a'));
     expect(a).toMatchObject({ claim: { uid: 'claim-a' }, latch: { memberID: 'a1' } });
     expect(a).not.toHaveProperty('claimGone');
+  });
+
+  test('needs no patch of its Pod for the label that only people use, but one of its PVC', () => {
+    const { [labels.partOf]: _, ...earlier } = memberLabels(cluster, nameOf('a'));
+    const claims = [claim('a')].map((each) => ({ ...each, metadata: { ...each.metadata, labels: earlier } }));
+    const [a] = joined({ pods: [pod('a', undefined, { labels: earlier })], claims });
+    expect([a?.pod?.uid, a?.pod?.unlabelled, a?.claim?.unlabelled]).toEqual(['pod-a', undefined, true]);
   });
 
   test('keeps a Pod without labels that the cluster owns, and has lost its Pod only after a read by its name', () => {

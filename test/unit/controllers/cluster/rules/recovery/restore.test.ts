@@ -235,6 +235,7 @@ test('only the container that downloads has the credentials, and no Service sele
   expect(Object.keys(metadata?.labels ?? {})).toEqual([
     'app.kubernetes.io/managed-by',
     'app.kubernetes.io/name',
+    'etcdoperator.dev/part-of',
     'etcdoperator.dev/cluster',
     'etcdoperator.dev/restores',
   ]);
