@@ -3,28 +3,32 @@
 import type { ClusterController } from './controllers/cluster/controller.ts';
 import type { HTTPPage, HTTPRoutes } from './process/http.ts';
 import { dumpOf, formatDump, type Dump } from './explain/dump.ts';
-import { explain } from './explain/explain.ts';
+import { explain, explanationOf, type Detail } from './explain/explain.ts';
 
 type ObservationSource = Pick<ClusterController, 'observed' | 'visit'>;
 
 /**
- * The handlers of /observed and /explain. `clusters`: undefined while the replica waits for CRDs. `lease`:
+ * The handlers of /observed, /explain and /explain.json. `clusters`: undefined while the replica waits for CRDs. `lease`:
  * `namespace/name` of the Lease that lists the replicas.
  */
 export function debugPages(clusters: () => ObservationSource | undefined, lease: string): HTTPRoutes {
   const page =
-    (type: string, body: (dump: Dump, isOwn: boolean) => string) =>
+    (type: string, body: (dump: Dump, isOwn: boolean, detail: Detail) => string) =>
     async (query: URLSearchParams): Promise<HTTPPage> => {
       const key = query.get('cluster') ?? '';
       const own = clusters()?.observed(key);
       const seen = own ?? (await clusters()?.visit(key));
       return seen === undefined
         ? clusterNotFoundPage(key, lease)
-        : { status: 200, type, body: body(dumpOf(seen), seen === own) };
+        : { status: 200, type, body: body(dumpOf(seen), seen === own, query.has('brief') ? 'brief' : 'all') };
     };
   return {
     '/observed': page('application/json', formatDump),
-    '/explain': page('text/plain; charset=utf-8', (dump, isOwn) => `${explain(dump)}${isOwn ? '' : notOwnerNotice}`),
+    '/explain': page(
+      'text/plain; charset=utf-8',
+      (dump, isOwn, detail) => `${explain(dump, detail)}${isOwn ? '' : notOwnerNotice}`,
+    ),
+    '/explain.json': page('application/json', (dump, _, detail) => JSON.stringify(explanationOf(dump, detail))),
   };
 }
 

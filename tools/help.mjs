@@ -144,7 +144,7 @@ this version of the operator would do, and why. The output has the plan and its 
 each rule, the conditions, and the members. The command needs no cluster and changes nothing.
 FILE can be - for standard input. The exit code is 2 if FILE is no dump.
 
-The operator serves dumps on its debug port: see docs/explain.md. After a failed end-to-end test,
+The operator serves dumps on its debug port: see docs/plugin.md. After a failed end-to-end test,
 test/e2e/diagnostics/ has a dump of each cluster. A dump has no secrets, and no keys and values of
 etcd.
 

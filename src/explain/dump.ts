@@ -61,7 +61,7 @@ function withSpecDefaults(dump: Dump): Dump {
 }
 
 const saveDumpAdvice =
-  'Save a dump with: curl -fsS "localhost:8082/observed?cluster=NAMESPACE/NAME" > dump.json (docs/explain.md explains how to reach that port).';
+  'Save a dump with: curl -fsS "localhost:8082/observed?cluster=NAMESPACE/NAME" > dump.json (docs/plugin.md explains how to reach that port).';
 
 /**
  * Parses the JSON of a saved dump of a cluster's observed state. Throws a DumpError that says how to save one if it is

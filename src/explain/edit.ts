@@ -9,31 +9,79 @@ import { withDefaults } from '../crd/defaults.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { isRecord, deepEqual } from '../values/deep-equal.ts';
+import { withField, type FieldPath } from '../values/field-path.ts';
 import { formatList, truncateAt } from '../values/sentence.ts';
 import { forecastStandbyEdit } from './standby.ts';
 import type { Dump } from './dump.ts';
-import { explainPlan } from './explain.ts';
 import { forecast, type Forecast } from './forecast.ts';
+import { formatPlan, summarizePlan, type PlanSummary } from './plan.ts';
 import { explainRules } from './rules.ts';
 import { indented, formatTable } from '../values/table.ts';
 
-/**
- * Describes the changed fields, their effect on the members, and the operator's first step. `edited`: the object as the
- * API server would store it.
- */
-export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): string {
+/** A field of the cluster that the file lacks, and that its author has not set. */
+export interface ForeignField {
+  /** Below `spec`. */
+  readonly path: FieldPath;
+  /** The field managers of Kubernetes that own it. */
+  readonly managers: readonly string[];
+}
+
+/** A value is absent if the spec does not have the field. */
+interface FieldChange {
+  readonly field: string;
+  readonly from?: unknown;
+  readonly to?: unknown;
+}
+
+export interface EditPreview {
+  readonly namespace: string;
+  readonly name: string;
+  readonly changes: readonly FieldChange[];
+  /** What also changes if the file replaces the whole object. */
+  readonly changesIfReplaced: readonly (FieldChange & Pick<ForeignField, 'managers'>)[];
+  /** What follows for the members, as sentences. */
+  readonly effects: readonly string[];
+  /** What the operator does first. Absent without changes. */
+  readonly plan?: PlanSummary;
+}
+
+/** `edited`: the object as the API server would store it. */
+export function previewEdit(
+  { observed: before }: Dump,
+  edited: EtcdCluster,
+  foreign: readonly ForeignField[] = [],
+): EditPreview {
   const o = withEdit(before, edited);
   const { namespace, name } = clusterName(o);
-  const fields = changedFields(before.cluster.spec, o.cluster.spec);
-  if (fields.length === 0) return `${namespace}/${name}: this edit changes nothing in the spec.\n`;
+  const { spec } = o.cluster;
+  const changes = changedFields(before.cluster.spec, spec);
+  const changesIfReplaced = foreign.flatMap(({ path, managers }) =>
+    changedFields(spec, withDefaults(withField(spec, path, undefined))).map((change) => ({ ...change, managers })),
+  );
+  const preview = { namespace, name, changes, changesIfReplaced };
+  if (changes.length === 0) return { ...preview, effects: [] };
   const found = forecast(o);
-  const follows = found === undefined ? forecastStandbyEdit(o) : formatForecast(found, canRevoke(o, fields));
-  const sections = [
-    [`${namespace}/${name}: this edit changes`, ...indented(formatTable(fields))],
-    ...(follows.length === 0 ? [] : [['What follows', ...indented(follows)]]),
-    ['What the operator does first', ...indented(explainPlan(o, explainRules(o).plan))],
-  ];
-  return printableParagraphs(sections);
+  const effects = found === undefined ? forecastStandbyEdit(o) : formatForecast(found, canRevoke(o, changes));
+  return { ...preview, effects, plan: summarizePlan(o, explainRules(o).plan) };
+}
+
+export function formatEditPreview({ namespace, name, changes, changesIfReplaced, effects, plan }: EditPreview): string {
+  const section = (heading: string, lines: readonly string[]) =>
+    lines.length === 0 ? [] : [heading, ...indented(lines)];
+  const foreign = changesIfReplaced.map(({ field, from, managers }) => [
+    field,
+    formatValue(from),
+    managers.length === 0 ? '' : `set by ${formatList(managers)}`,
+  ]);
+  const rows = changes.map(({ field, from, to }) => [field, formatValue(from), '->', formatValue(to)]);
+  return printableParagraphs([
+    changes.length === 0
+      ? [`${namespace}/${name}: this edit changes nothing in the spec.`]
+      : section(`${namespace}/${name}: this edit changes`, formatTable(rows)),
+    section('What follows', effects),
+    section('What the operator does first', plan === undefined ? [] : formatPlan(plan)),
+    section('Not in the file. An apply keeps these, and `kubectl replace` removes them', formatTable(foreign)),
+  ]);
 }
 
 /** The observation of a cluster as it would be after an edit of its spec, if nothing else changes. */
@@ -54,12 +102,11 @@ function withConnections(o: Observed, m: ObservedMember): ObservedMember {
   return { ...m, answer: { ...answer, activePeers: others.flatMap(({ listed }) => listed?.id ?? []) } };
 }
 
-/** A row for each field that differs: its path, the old value, and the new one. */
-function changedFields(before: unknown, after: unknown, path = 'spec'): readonly (readonly string[])[] {
+function changedFields(before: unknown, after: unknown, path = 'spec'): readonly FieldChange[] {
   if (deepEqual(before, after)) return [];
   const old = before ?? {};
   const edited = after ?? {};
-  if (!isRecord(old) || !isRecord(edited)) return [[path, formatValue(before), '->', formatValue(after)]];
+  if (!isRecord(old) || !isRecord(edited)) return [{ field: path, from: before, to: after }];
   const names = [...new Set([...Object.keys(old), ...Object.keys(edited)])];
   return names.flatMap((name) => changedFields(old[name], edited[name], `${path}.${name}`));
 }
@@ -116,9 +163,9 @@ function formatForecast(found: Forecast, isRevocationPossible: boolean): readonl
   ];
 }
 
-/** Whether the changed fields, as `changedFields` gives them, decide who can read which keys. */
-const canRevoke = (o: Observed, fields: readonly (readonly string[])[]): boolean =>
-  isAuthOn(o) && wantsAuth(o) && fields.some(([path = '']) => /^spec\.auth\.(?:users|roles|delegations)$/.test(path));
+/** Whether the changed fields decide who can read which keys. */
+const canRevoke = (o: Observed, changes: readonly FieldChange[]): boolean =>
+  isAuthOn(o) && wantsAuth(o) && changes.some(({ field }) => /^spec\.auth\.(?:users|roles|delegations)$/.test(field));
 
 const lineIf = (isSo: boolean, sentence: string): readonly string[] => (isSo ? [sentence] : []);
 

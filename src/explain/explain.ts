@@ -6,7 +6,6 @@ import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import type { Plan } from '../controllers/cluster/plan.ts';
 import type { ReportedFailure } from '../controllers/cluster/report/plan.ts';
 import { clusterStatusOf } from '../controllers/cluster/report/status.ts';
-import { warningsOf } from '../controllers/cluster/report/warnings.ts';
 import { describeStep, stepTargetOf, type Step } from '../controllers/cluster/steps/step.ts';
 import type { Condition, EtcdClusterStatus } from '../crd/schema/etcdcluster.ts';
 import { errorMessage } from '../errors.ts';
@@ -16,23 +15,59 @@ import { rfc3339 } from '../values/time.ts';
 import { operatorVersion } from '../version.ts';
 import type { Dump } from './dump.ts';
 import { explainMembers } from './members.ts';
-import { explainRules } from './rules.ts';
+import { formatPlan, summarizePlan } from './plan.ts';
+import { explainRules, type ExplainedRule } from './rules.ts';
 import { explainFeeder } from './standby.ts';
 
-/** Renders a dump for people: the plan, its steps, the answer of each rule, the conditions and the members. */
-export function explain({ operator, at, observed: o }: Dump): string {
+/** `brief` leaves out the rules that have nothing to do, the conditions and the other facts. */
+export type Detail = 'brief' | 'all';
+
+/** Renders a dump for people: first the plan, then its steps, the answers of the rules, and the members. */
+export function explain({ operator, at, observed: o }: Dump, detail: Detail = 'all'): string {
   const { plan, answers } = explainRules(o);
-  const sections = [
-    renderSection('Plan', () => explainPlan(o, plan)),
-    renderSection('Steps', () => (plan.kind === 'act' ? formatTable(plan.steps.map(explainStep)) : [])),
-    renderSection('Rules, in order', () => formatTable(answers)),
-    renderSection('Conditions of the status', () => conditionLines(clusterStatusOf(o, plan, failureOf(o, plan)))),
+  const shown = answersAt(detail, answers);
+  const inDetail = (section: () => readonly string[]) => (detail === 'all' ? section : () => []);
+  const omitted = `Not shown: ${String(answers.length - shown.length)} rules with nothing to do, the conditions and other facts. To see them, add --verbose.`;
+  return printableParagraphs([
+    renderSection('Plan', () => formatPlan(summarizePlan(o, plan))),
+    renderSection('Steps', () => formatTable(stepsOf(plan).map(explainStep))),
+    renderSection('Rules, in order', () => formatTable(shown.map(({ name, answer }) => [name, answer]))),
+    renderSection(
+      'Conditions of the status',
+      inDetail(() => conditionLines(clusterStatusOf(o, plan, failureOf(o, plan)))),
+    ),
     renderSection('Members', () => explainMembers(o, plan)),
     renderSection('Feeder', () => explainFeeder(o)),
-    renderSection('Other facts', () => otherFacts(o)),
-  ];
-  return printableParagraphs([titleLines(o, operator, at), ...sections]);
+    renderSection(
+      'Other facts',
+      inDetail(() => otherFacts(o)),
+    ),
+    [...sourceLines(o, operator, at), ...(detail === 'all' ? [] : [omitted])],
+  ]);
 }
+
+/** The explanation as data, for scripts. Conditions and members have the form that they have in the status. */
+export function explanationOf({ operator, at, observed: o }: Dump, detail: Detail): object {
+  const { plan, answers } = explainRules(o);
+  const { namespace, name } = clusterName(o);
+  const { conditions, members } = clusterStatusOf(o, plan, failureOf(o, plan));
+  return {
+    namespace,
+    name,
+    observedTime: at,
+    operatorVersion: operator,
+    plan: summarizePlan(o, plan),
+    steps: stepsOf(plan).map((step) => ({ kind: step.kind, target: stepTargetOf(step), does: describeStep(step) })),
+    rules: answersAt(detail, answers),
+    conditions,
+    members,
+  };
+}
+
+const answersAt = (detail: Detail, answers: readonly ExplainedRule[]): readonly ExplainedRule[] =>
+  answers.filter(({ isIdle }) => detail === 'all' || !isIdle);
+
+const stepsOf = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? plan.steps : []);
 
 /** The refusal that the operator reports with this plan: that of its act, or of an act that waits behind it. */
 function failureOf({ refusals }: Observed, plan: Plan): ReportedFailure | undefined {
@@ -55,38 +90,12 @@ function renderSection(heading: string, made: () => readonly string[]): readonly
   }
 }
 
-function titleLines(o: Observed, operator: string, at: string): readonly string[] {
+function sourceLines(o: Observed, operator: string, at: string): readonly string[] {
   const { namespace, name } = clusterName(o);
   const seen = `${namespace}/${name} at ${at}, observed by operator ${operator}`;
   if (operator === operatorVersion) return [seen];
   return [seen, `Explained by operator ${operatorVersion}: its rules are possibly different.`];
 }
-
-const planKindLabels = { act: 'Act', wait: 'Wait', stalled: 'Stalled', settled: 'Settled' } as const satisfies Record<
-  Plan['kind'],
-  string
->;
-
-export function explainPlan(o: Observed, plan: Plan): string[] {
-  const until = 'until' in plan ? plan.until : undefined;
-  return [
-    `${planKindLabels[plan.kind]} ${plan.reason}`,
-    ...[plan.message, 'next' in plan ? plan.next : undefined, 'action' in plan ? plan.action : undefined].filter(
-      (text) => text !== undefined,
-    ),
-    ...(until === undefined ? [] : [`Until ${rfc3339(until)} (${formatRelativeTime(until - o.now)}).`]),
-    ...[...plan.held, ...warningsOf(o)].map(({ reason, message, action = '' }) =>
-      `Also: ${reason}: ${message} ${action}`.trimEnd(),
-    ),
-    ...(o.refusals?.plan === undefined
-      ? []
-      : [`Refused at the last attempt: ${o.refusals.plan.reason}: ${o.refusals.plan.message}`]),
-  ];
-}
-
-/** Says how long before or after the observation something happens. */
-const formatRelativeTime = (ms: number): string =>
-  ms < 0 ? `${formatMinutesSeconds(-ms)} before this reconcile` : `${formatMinutesSeconds(ms)} after this reconcile`;
 
 const explainStep = (step: Step, index: number): string[] => [
   `${String(index + 1)}.`,

@@ -16,8 +16,15 @@ type RuleAnswer = RuleVerdict | undefined | { readonly kind: 'fault'; readonly m
 
 export interface RulesExplanation {
   readonly plan: Plan;
-  /** A row for each rule, in their order: its name and its answer. */
-  readonly answers: readonly (readonly [string, string])[];
+  /** In the order of the rules. */
+  readonly answers: readonly ExplainedRule[];
+}
+
+export interface ExplainedRule {
+  readonly name: string;
+  readonly answer: string;
+  /** The rule has nothing to do, or would have nothing to do if it were asked. */
+  readonly isIdle: boolean;
 }
 
 /** Runs the planner on an observed cluster, and returns the plan with a description of each rule's decision. */
@@ -33,7 +40,11 @@ export function explainRules(o: Observed): RulesExplanation {
     },
   }));
   const plan = planOrFault(recorded, o);
-  return { plan, answers: rules.map((rule) => [rule.name, explainRule(rule, o, plan, asked)] as const) };
+  const answers = rules.map((rule) => {
+    const own = asked.has(rule.name) ? asked.get(rule.name) : evaluateRule(rule, o);
+    return { name: rule.name, answer: explainRule(rule, own, o, { plan, asked }), isIdle: own === undefined };
+  });
+  return { plan, answers };
 }
 
 /** Runs one planner rule on an observed cluster. If it throws, returns the error as a fault. */
@@ -55,15 +66,17 @@ function planOrFault(recorded: readonly StagedRule[], o: Observed): Plan {
 }
 
 /** Describes one planner rule's decision, or why it was not evaluated and what it would decide alone. */
-function explainRule(rule: Rule, o: Observed, plan: Plan, asked: ReadonlyMap<string, RuleAnswer>): string {
-  const own = asked.get(rule.name);
-  if (own?.kind === 'act' && isBehindRefusal(rule, o, asked))
-    return `held back by the refusal of ${o.refusals?.plan?.reason ?? ''}; alone it ${formatAnswer(own)}`;
-  if (asked.has(rule.name)) return explainEvaluatedRule(own, o, plan);
-  const answer = evaluateRule(rule, o);
-  return answer === undefined
-    ? `not asked: ${whyNotAsked(rule, asked)}`
-    : `not asked: ${whyNotAsked(rule, asked)}; alone it ${formatAnswer(answer)}`;
+function explainRule(
+  rule: Rule,
+  own: RuleAnswer,
+  o: Observed,
+  { plan, asked }: { readonly plan: Plan; readonly asked: ReadonlyMap<string, RuleAnswer> },
+): string {
+  if (!asked.has(rule.name))
+    return `not asked: ${whyNotAsked(rule, asked)}${own === undefined ? '' : `; alone it ${formatAnswer(own)}`}`;
+  return own?.kind === 'act' && isBehindRefusal(rule, o, asked)
+    ? `held back by the refusal of ${o.refusals?.plan?.reason ?? ''}; alone it ${formatAnswer(own)}`
+    : explainEvaluatedRule(own, o, plan);
 }
 
 /** Whether a refused act holds this rule back. The search for a quiet act asks such rules too. */

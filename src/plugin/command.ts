@@ -1,10 +1,8 @@
 // The interface of a plugin command, and helpers that commands share.
-import { text } from 'node:stream/consumers';
 import type { parseArgs, ParseArgsOptionDescriptor } from 'node:util';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
-import { etcdClusters, etcdUsers, group, apiVersion } from '../crd/kinds.ts';
+import { etcdClusters, etcdUsers, group } from '../crd/kinds.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
-import type { KubeObject } from '../kube/objects.ts';
 import { formatShortList, quoteIfUnusual } from '../values/sentence.ts';
 import type { Consequence } from './consequences.ts';
 import { CliError, Kubectl } from './kubectl.ts';
@@ -104,25 +102,6 @@ export async function namedOrOnlyCluster(call: Invocation): Promise<EtcdCluster>
   const names = formatShortList(items.map(({ metadata }) => metadata?.name ?? ''));
   throw new CliError(`Add the name of a cluster. This namespace has ${names}.`);
 }
-
-/**
- * The EtcdClusters of a manifest, as Kubernetes would store them. `-` is standard input. Throws a CliError if there is
- * none.
- */
-export async function clustersInFile(kubectl: Kubectl, file: string): Promise<readonly EtcdCluster[]> {
-  const input = file === '-' ? { input: await text(process.stdin) } : {};
-  const args = ['apply', '--dry-run=server', `--filename=${file}`];
-  const applied = await kubectl.json<KubeObject & { readonly items?: readonly KubeObject[] }>(args, {
-    ...input,
-    withoutObjects: true,
-  });
-  const clusters = (applied.items ?? [applied]).filter(isCluster);
-  if (clusters.length === 0) throw new CliError(`${file} has no EtcdCluster.`);
-  return clusters;
-}
-
-const isCluster = (object: KubeObject): object is EtcdCluster =>
-  object.apiVersion === apiVersion && object.kind === etcdClusters.kind;
 
 /** The `namespace/name` of a cluster. */
 export const clusterDisplayKey = ({ metadata }: EtcdCluster): string =>

@@ -138,9 +138,13 @@ async function relayStderr(errors: Readable): Promise<void> {
 /** Matches the JSON of a whole object that kubectl quotes in a validation error. */
 const quotedObjectPattern = /Invalid value: "\{(?:\\.|[^"\\])*": /;
 
-/** Relays kubectl's standard error, without the whole objects that it quotes. */
+/** Matches kubectl's announcement that it will patch an object, which is not true of a dry run. */
+const lastAppliedWarningPattern = /^Warning: resource \S+ is missing the \S+last-applied-configuration annotation/;
+
+/** Relays the standard error of a dry run, without the whole objects that kubectl quotes. */
 async function relayWithoutObjects(errors: Readable): Promise<void> {
-  for await (const line of splitLines(errors)) writeError(`${line.replace(quotedObjectPattern, '')}\n`);
+  for await (const line of splitLines(errors))
+    if (!lastAppliedWarningPattern.test(line)) writeError(`${line.replace(quotedObjectPattern, '')}\n`);
 }
 
 /**

@@ -1,6 +1,7 @@
 // Asks the operator that works in the namespace of a cluster. Its debug pages are only reachable from inside its Pod,
 // so kubectl forwards a port.
 import { isObjectName } from '../crd/schema/patterns.ts';
+import type { Detail } from '../explain/explain.ts';
 import { leaseKind, type Lease } from '../kube/objects.ts';
 import { namespaceLeaseName } from '../kube/sharding/namespace-leases.ts';
 import { observationAgesOf } from '../kube/sharding/observation-ages.ts';
@@ -13,18 +14,20 @@ import { CliError, KubectlError, nameArgument, type Kubectl } from './kubectl.ts
 import { tryListObjects, type ListScope } from './list.ts';
 import { formatAge } from './text.ts';
 
-/** Fetches the operator's page /explain or /observed for this cluster, `namespace/name`, through a port-forward. */
+/** Fetches the operator's debug page for this cluster, `namespace/name`, through a port-forward. */
 export async function fetchDebugPage(
   kubectl: Kubectl,
-  page: '/explain' | '/observed',
+  page: '/explain' | '/explain.json' | '/observed',
   cluster: string,
+  detail: Detail = 'all',
 ): Promise<string> {
   const { namespace, pod } = await findOwningReplica(kubectl, namespaceOfKey(cluster));
   for await (const line of kubectl.lines(['port-forward', `--namespace=${namespace}`, `pod/${pod}`, `:${debugPort}`])) {
     const [address] = /127\.0\.0\.1:\d+/.exec(line) ?? [];
     if (address === undefined) continue;
     // Whoever can write the Lease chooses the Pod. A redirect would let that Pod send requests from the user's machine.
-    const answer = await fetch(`http://${address}${page}?cluster=${cluster}`, { redirect: 'manual' });
+    const query = `${detail === 'brief' ? 'brief&' : ''}cluster=${cluster}`;
+    const answer = await fetch(`http://${address}${page}?${query}`, { redirect: 'manual' });
     const text = await answer.text();
     if (answer.ok) return text;
     throw new CliError(text.trim());

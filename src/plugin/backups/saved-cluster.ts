@@ -2,8 +2,9 @@
 import { etcdClusters } from '../../crd/kinds.ts';
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import { clusterDisplayKey, clustersInFile, namedOrOnlyCluster, type Invocation } from '../command.ts';
+import { clusterDisplayKey, namedOrOnlyCluster, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
+import { clustersInFile, editAsDryRun } from '../manifest-file.ts';
 import { nameOf } from '../names.ts';
 
 export const storeOptions = {
@@ -19,7 +20,7 @@ export async function resolveBackupCluster(call: Invocation): Promise<EtcdCluste
   const [name] = call.args.slice(0, 1).map((word) => nameOf(word, etcdClusters));
   const all = await clustersInFile(call.kubectl, filename);
   const [only, other] = all.filter(({ metadata }) => name === undefined || metadata?.name === name);
-  if (only !== undefined && other === undefined) return only;
+  if (only !== undefined && other === undefined) return (await editAsDryRun(call.kubectl, only)).cluster;
   throw new CliError(
     `Name one cluster of ${filename} first. It has ${all.map(({ metadata }) => metadata?.name).join(', ')}.`,
   );

@@ -1,10 +1,12 @@
 // `kubectl etcdc plan`: what a changed EtcdCluster would do.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { readDump } from '../../explain/dump.ts';
-import { explainEdit } from '../../explain/edit.ts';
-import { clusterDisplayKey, clustersInFile, type Command } from '../command.ts';
-import type { Kubectl } from '../kubectl.ts';
+import { formatEditPreview, previewEdit, type EditPreview } from '../../explain/edit.ts';
+import { clusterDisplayKey, type Command } from '../command.ts';
+import { CliError, type Kubectl } from '../kubectl.ts';
+import { clustersInFile, editAsDryRun } from '../manifest-file.ts';
 import { fetchDebugPage } from '../operator.ts';
+import { show } from '../output.ts';
 
 /** Previews an edit: Kubernetes dry-runs the file, and the rules of the operator are evaluated on the result. */
 export const planCommand: Command = {
@@ -13,15 +15,32 @@ export const planCommand: Command = {
   usage: 'FILE',
   does: 'Shows what a changed EtcdCluster would do. Applies nothing',
   examples: [{ does: 'Preview an edit before you apply it', line: 'plan shop.yaml' }],
-  argCount: [1, 1],
-  async run({ kubectl, args: [file = ''], say }) {
-    for (const cluster of await clustersInFile(kubectl, file)) say(await explainPlannedEdit(kubectl, cluster));
+  argCount: [0, 1],
+  options: { filename: { type: 'string', short: 'f', does: 'the same as FILE. - is standard input' } },
+  async run(call) {
+    const [file, other] = [...call.args, call.options['filename']?.toString()].filter((each) => each !== undefined);
+    if (file === undefined || other !== undefined) throw new CliError('Name one file: `kubectl etcdc plan FILE`.');
+    const items: Preview[] = [];
+    for (const cluster of await clustersInFile(call.kubectl, file)) items.push(await preview(call.kubectl, cluster));
+    show(call, { items }, () => items.map(formatPreview).join('\n'));
   },
 };
 
-/** Describes what applying this EtcdCluster would do, by the operator's last observation. */
-async function explainPlannedEdit(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
-  const isNew = (cluster.status?.observedGeneration ?? -1) === -1;
-  if (isNew) return `${clusterDisplayKey(cluster)}: a new cluster of size ${String(cluster.spec.size)}.\n`;
-  return explainEdit(readDump(await fetchDebugPage(kubectl, '/observed', clusterDisplayKey(cluster))), cluster);
+type Preview =
+  | (EditPreview & { readonly isNew: false })
+  | { readonly namespace: string; readonly name: string; readonly isNew: true; readonly size: number };
+
+/** What applying this EtcdCluster would do, by the operator's last observation. */
+async function preview(kubectl: Kubectl, inFile: EtcdCluster): Promise<Preview> {
+  const { cluster, foreign } = await editAsDryRun(kubectl, inFile);
+  const { namespace = '', name = '' } = cluster.metadata ?? {};
+  if ((cluster.status?.observedGeneration ?? -1) === -1)
+    return { namespace, name, isNew: true, size: cluster.spec.size };
+  const dump = readDump(await fetchDebugPage(kubectl, '/observed', clusterDisplayKey(cluster)));
+  return { ...previewEdit(dump, cluster, foreign), isNew: false };
 }
+
+const formatPreview = (item: Preview): string =>
+  item.isNew
+    ? `${item.namespace}/${item.name}: a new cluster of size ${String(item.size)}.\n`
+    : formatEditPreview(item);

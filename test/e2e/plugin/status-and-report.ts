@@ -57,7 +57,9 @@ async function usePlugin(run: ScenarioRun, install: (folder: string) => Promise<
   says(await etcdc('audit', 'etcd'), 'Clients and peers must use TLS.', 'Nothing takes regular backups.', 'expires at');
   says(await etcdc('ctl', 'etcd', '--', 'put', '/customers/alice', 'likes-tea'), 'OK');
   says(await etcdc('logs', 'etcd', '--tail=-1'), '* info', 'ready to serve client requests');
-  says(await etcdc('explain', 'etcd'), 'Rules, in order', 'Settled');
+  says(await etcdc('explain', 'etcd'), 'Settled', 'add --verbose');
+  says(await etcdc('explain', 'etcd', '-o', 'json'), '"kind": "Settled"');
+  says(await etcdc('explain', 'etcd', '--verbose'), 'Rules, in order', 'Settled');
   await plans(run, etcdc, folder);
   says(await etcdc('pause', 'etcd'), 'is paused');
   await run.kubectl([

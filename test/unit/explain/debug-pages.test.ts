@@ -23,6 +23,17 @@ test('/explain shows the text of `explain`', async () => {
   expect(page).toEqual({ status: 200, type: 'text/plain; charset=utf-8', body: explain(dumpOf(observed())) });
 });
 
+test('/explain is brief on request, and /explain.json has the same as data', async () => {
+  expect((await get('/explain', 'brief&cluster=prod/shop'))?.body).toBe(explain(dumpOf(observed()), 'brief'));
+  const dataOf = async (query: string) => JSON.parse((await get('/explain.json', query))?.body ?? '');
+  expect(await dataOf('brief&cluster=prod/shop')).toMatchObject({ name: 'shop', plan: { kind: 'Settled' }, rules: [] });
+  expect((await dataOf('cluster=prod/shop')).rules).toContainEqual({
+    name: 'services',
+    answer: 'has nothing to do',
+    isIdle: true,
+  });
+});
+
 test('a replica also answers for a cluster of another one, and says so', async () => {
   expect(readDump((await get('/observed', 'cluster=elsewhere/shop'))?.body ?? '')).toEqual(dumpOf(observed()));
   const text = (await get('/explain', 'cluster=elsewhere/shop'))?.body;

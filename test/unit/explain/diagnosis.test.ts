@@ -33,7 +33,7 @@ test('each member has one, and that of a crash loop is the example in the docs',
   expect(diagnosesWithC(refusing, pod({ ...notReady, container }))).toEqual([
     healthy,
     healthy,
-    ...diagnosesIn(readFileSync('docs/explain.md', 'utf8')),
+    ...diagnosesIn(readFileSync('docs/plugin.md', 'utf8')),
   ]);
 });
 

@@ -3,7 +3,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { dumpOf } from '../../../src/explain/dump.ts';
-import { explainEdit, withEdit } from '../../../src/explain/edit.ts';
+import { withEdit } from '../../../src/explain/edit.ts';
+import { explainEdit } from '../../support/edit-preview.ts';
 import { forecast, type Forecast } from '../../../src/explain/forecast.ts';
 import { podKind, storageClassKind } from '../../../src/kube/objects.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../support/loop/certificates.ts';
@@ -142,6 +143,17 @@ describe('the text', () => {
       auth: { at: observed.now, entries: [{ kind: 'Enabled' }], passwords: {} },
     };
     expect(explainEdit(dumpOf(withUser), cluster)).toContain('members with open watches restart');
+  });
+
+  test('lists what others have set apart from the changes, and no default', async () => {
+    const { observed, cluster } = await edited({ size: 5 }, {});
+    const foreign = [
+      { path: ['size'], managers: ['kubectl scale'] },
+      { path: ['integrity'], managers: [] },
+    ];
+    expect(explainEdit(dumpOf(observed), cluster, foreign)).toMatch(
+      /changes nothing in the spec\.\n\nNot in the file\..*\n {2}spec\.size {2}5 {2}set by kubectl scale\n$/,
+    );
   });
 
   test('is the one in docs/plugin.md', async () => {

@@ -1,10 +1,11 @@
 // The explanation of an observation: the plan, its steps, the answer of each rule, the conditions and the members.
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { planCluster, rules } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster, rules, type Plan } from '../../../src/controllers/cluster/plan.ts';
 import { wait, waitUntil } from '../../../src/controllers/cluster/rules/shared/rule.ts';
 import { dumpOf, readDump } from '../../../src/explain/dump.ts';
-import { explain, explainPlan } from '../../../src/explain/explain.ts';
+import { explain } from '../../../src/explain/explain.ts';
+import { formatPlan, summarizePlan } from '../../../src/explain/plan.ts';
 import { explainRules } from '../../../src/explain/rules.ts';
 import { formatMinutesSeconds, formatTable } from '../../../src/values/table.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
@@ -32,11 +33,12 @@ import {
 } from '../../support/builders/observed.ts';
 import { refusedAct } from '../../support/builders/refusals.ts';
 
+const explainPlan = (o: Observed, plan: Plan): string[] => formatPlan(summarizePlan(o, plan));
 const explained = (o: Observed): string => explain(dumpOf(o));
 
 /** The lines below a heading, without their indent. */
 function section(text: string, heading: string): string[] {
-  const [, after = ''] = text.split(`\n\n${heading}\n`);
+  const [, after = ''] = `\n\n${text}`.split(`\n\n${heading}\n`);
   const [lines = ''] = after.split('\n\n');
   return lines
     .trimEnd()
@@ -44,7 +46,8 @@ function section(text: string, heading: string): string[] {
     .map((line) => line.slice(2));
 }
 
-const answers = (o: Observed): Record<string, string> => Object.fromEntries(explainRules(o).answers);
+const answers = (o: Observed): Record<string, string> =>
+  Object.fromEntries(explainRules(o).answers.map(({ name, answer }) => [name, answer]));
 
 /** b is down, and its Pod already has the readiness gate False. */
 const oneDown = members(
@@ -202,7 +205,7 @@ describe('the rules', () => {
     const o = observed(broken);
     const { plan, answers } = explainRules(o);
     expect(plan).toMatchObject({ kind: 'stalled', reason: 'Bug' });
-    expect(answers.filter(([, answer]) => answer === 'has a FAULT: no metadata')).toHaveLength(1);
+    expect(answers.filter(({ answer }) => answer === 'has a FAULT: no metadata')).toHaveLength(1);
     expect(explained(observed(brokenRoles))).toContain('Members\n  name');
   });
 });
@@ -264,7 +267,18 @@ test('there is a section for other facts that decisions depend on', () => {
   ]);
 });
 
-test('the title names the release that wrote the dump, if this is another one', () => {
+test('the brief form begins with the plan, and has only the rules with something to say', () => {
+  const text = explain(dumpOf(observed(paused, withoutServices)), 'brief');
+  expect(text).toMatch(/^Plan\n {2}\w+ Paused\n/);
+  expect(section(text, 'Rules, in order')).toEqual([
+    expect.stringContaining('Paused'),
+    expect.stringMatching(/^services +not asked: .*alone it acts ApplyingServices/),
+  ]);
+  expect(text).toContain(`Not shown: ${String(rules.length - 2)} rules with nothing to do`);
+  expect(text).not.toContain('Other facts');
+});
+
+test('the last lines name the release that wrote the dump, if this is another one', () => {
   const text = explain({ ...dumpOf(observed()), operator: '0.0.9' });
   expect(text).toContain(
     `prod/shop at 2026-01-01T00:00:00Z, observed by operator 0.0.9\nExplained by operator ${operatorVersion}`,
@@ -275,8 +289,7 @@ test('the title names the release that wrote the dump, if this is another one', 
 test('a saved dump is explained', () => {
   const dump = readDump(readFileSync('test/fixtures/dump-member-down.json', 'utf8'));
   const text = explain(dump);
-  for (const heading of ['Plan', 'Rules, in order', 'Members', 'Other facts'])
-    expect(text).toContain(`\n\n${heading}\n`);
+  for (const heading of ['Rules, in order', 'Members', 'Other facts']) expect(text).toContain(`\n\n${heading}\n`);
   expect(section(text, 'Members').join()).toContain('problem: ');
   for (const { name } of rules) {
     expect(text).toMatch(new RegExp(`^ {2}${name} +[a-z]`, 'm'));

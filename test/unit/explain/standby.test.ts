@@ -1,7 +1,7 @@
 // The explanation of a copy, and of its edits: the operator then does exactly that.
 import { expect, test } from '@jest/globals';
 import { dumpOf } from '../../../src/explain/dump.ts';
-import { explainEdit } from '../../../src/explain/edit.ts';
+import { explainEdit } from '../../support/edit-preview.ts';
 import { explain } from '../../../src/explain/explain.ts';
 import { followingStandby, memberPods, runReconciles } from '../../support/loop/standbys.ts';
 import { editSpec } from '../../support/loop/lifecycle.ts';

@@ -131,7 +131,7 @@ describe('the holder of a Lease', () => {
 
   test('cannot redirect the plugin with its Pod', async () => {
     await run('explain redirect');
-    expect(requested.slice(-1)).toEqual(['/explain?cluster=prod/redirect']);
+    expect(requested.slice(-1)).toEqual(['/explain?brief&cluster=prod/redirect']);
   });
 });
 

@@ -9,7 +9,7 @@ import {
 import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { clusterStatusOf } from '../../../../../src/controllers/cluster/report/status.ts';
 import { dumpOf } from '../../../../../src/explain/dump.ts';
-import { explainEdit } from '../../../../../src/explain/edit.ts';
+import { explainEdit } from '../../../../support/edit-preview.ts';
 import {
   claim,
   latched,
