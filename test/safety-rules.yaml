@@ -878,6 +878,10 @@ test/unit/controllers/operation/come-back.test.ts:
   - an operation that came back from a backup changes nothing
 test/unit/controllers/operation/controller.test.ts:
   - one operator works in a namespace
+test/unit/docs/selectors.test.ts:
+  - no selector that we print deletes backups
+test/unit/plugin/clone.test.ts:
+  - a clone in another namespace neither writes nor deletes in the store of its original
 test/unit/controllers/operation/leftover.test.ts:
   - an operation never runs on a later cluster with the same name
 test/unit/controllers/operation/on-members.test.ts:

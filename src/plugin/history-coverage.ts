@@ -1,6 +1,7 @@
 // Whether the history of a cluster covers a recovery target, as far as the status tells. The agent of the restore makes
 // the final check. Pure.
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
+import { hasPossiblyStarted } from '../crd/helpers/from-backup.ts';
 import { publishedHistoryIntervalMs } from '../crd/helpers/published-history.ts';
 import { durationMs } from '../values/duration.ts';
 import { clockSkewToleranceMs, parseTimeMs } from '../values/time.ts';
@@ -11,6 +12,13 @@ export const noHistoryMessage = (cluster: EtcdCluster): string =>
   `${clusterDisplayKey(cluster)} has no history. To get one from now on, set spec.backup.history. For older data, restore an EtcdSnapshot.`;
 
 /**
+ * Whether the cluster has a store, and has not started, such as one that waits with BackupsFound. Its status then says
+ * nothing about the backups of an earlier cluster with its name.
+ */
+export const hasBackupsOnlyInStore = ({ spec, status }: EtcdCluster): boolean =>
+  spec.backup?.destination !== undefined && spec.standby === undefined && !hasPossiblyStarted(status);
+
+/**
  * Why the continuous backup cannot restore a recovery target. Undefined if no obstacle is known. A revision's range is
  * not checked: the status has none.
  */
@@ -19,6 +27,8 @@ export function whyNotCovered(
   target: ParsedRecoveryTarget,
   clock: LocalClock,
 ): string | undefined {
+  if (hasBackupsOnlyInStore(cluster))
+    return `${clusterDisplayKey(cluster)} has not started, so it has no keys yet. To see what its store has: ${pluginCommandFor(cluster, 'backups')}`;
   if (cluster.spec.backup?.history === undefined) return noHistoryMessage(cluster);
   const tooNew = target.target === 'Time' ? whyNewerVersion(cluster, target.time) : undefined;
   return tooNew ?? whyOutsideRange(cluster, target, clock);

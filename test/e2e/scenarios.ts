@@ -95,6 +95,7 @@ import { historyRestore } from './recovery/point-in-time.ts';
 import { historyRestoreTest } from './backups/restore-tests.ts';
 import { history, historyOnVolume } from './backups/continuous-backup.ts';
 import { loadBalancer } from './network/load-balancer.ts';
+import { clone } from './recovery/clone.ts';
 import { lostCluster, lostClusterWithoutPolicy } from './recovery/lost-cluster-from-snapshots.ts';
 import { podAdditions } from './rollout/pod-additions.ts';
 import { restricted } from './admission/restricted-pod-security.ts';
@@ -150,6 +151,7 @@ export const scenarios: readonly Scenario[] = [
   walBudget,
   lostCluster,
   lostClusterWithoutPolicy,
+  clone,
   podAdditions,
   upgradeAndRestore,
   restoreOnEarlyPatch,

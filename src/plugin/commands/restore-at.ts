@@ -4,8 +4,9 @@ import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
 import { getNamedCluster, clusterDisplayKey, namedOrOnlyCluster, type Invocation } from '../command.ts';
-import { noHistoryMessage, whyNotCovered } from '../history-coverage.ts';
-import { CliError, nameArgument } from '../kubectl.ts';
+import { hasBackupsOnlyInStore, noHistoryMessage, whyNotCovered } from '../history-coverage.ts';
+import { CliError } from '../kubectl.ts';
+import { nameOf } from '../names.ts';
 import {
   formatExactUTC,
   localZone,
@@ -19,19 +20,25 @@ export interface CliRestoreSource {
   /** The cluster that was saved. */
   readonly cluster: EtcdCluster;
   readonly restore: Restore;
+  /** The EtcdSnapshot that `restore` names. */
+  readonly snapshot?: EtcdSnapshot | undefined;
+  /** The plugin has listed the store, and has found the backup there. */
+  readonly isChosenInStore?: true;
   /** Completes "the data of". */
   readonly data: string;
 }
 
 /**
  * Resolves `restore --at` to a restore spec, and prints the recovery target. Changes nothing. Throws a CliError if the
- * continuous backup does not cover it.
+ * continuous backup does not cover it. Undefined if only the store knows the backups of the cluster.
  */
-export async function resolvePointInTimeSource(call: Invocation, at: string): Promise<CliRestoreSource> {
+export async function resolvePointInTimeSource(call: Invocation, at: string): Promise<CliRestoreSource | undefined> {
   const clock = { now: Date.now(), zone: localZone };
   rejectUnquotedTime(at, call.args, clock);
   const target = parseRecoveryTarget(at, clock);
-  const { cluster, snapshotName } = await findSavedCluster(call);
+  const { cluster, snapshot } = await findSavedCluster(call);
+  const snapshotName = snapshot && nameOf(call.args[0] ?? '', etcdSnapshots);
+  if (snapshotName === undefined && hasBackupsOnlyInStore(cluster)) return undefined;
   call.say(
     `Recovery target: ${formatRecoveryTarget(target, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`,
   );
@@ -41,7 +48,7 @@ export async function resolvePointInTimeSource(call: Invocation, at: string): Pr
   const source =
     snapshotName === undefined ? restoreFromLocation(cluster) : ({ source: 'Snapshot', snapshotName } as const);
   const restore = { ...source, ...restoreTargetFields(target), ...requireDecryption(call, cluster) };
-  return { cluster, restore, data: 'that point in time' };
+  return { cluster, snapshot, restore, data: 'that point in time' };
 }
 
 /**
@@ -61,22 +68,35 @@ const isEncrypted = ({ spec }: EtcdCluster): boolean => (spec.backup?.encryption
 /** Gets the EtcdCluster whose backup is to be restored. The first argument names it, or one of its EtcdSnapshots. */
 async function findSavedCluster(
   call: Invocation,
-): Promise<{ readonly cluster: EtcdCluster; readonly snapshotName?: string }> {
+): Promise<{ readonly cluster: EtcdCluster; readonly snapshot?: EtcdSnapshot }> {
   try {
     return { cluster: await namedOrOnlyCluster(call) };
   } catch (error) {
     const [snapshotName] = call.args;
     if (!(error instanceof CliError) || snapshotName === undefined) throw error;
-    const found = await call.kubectl.tryRead([
-      'get',
-      `${etcdSnapshots.plural}.${group}`,
-      nameArgument(snapshotName),
-      '--output=json',
-    ]);
-    if (found === undefined) throw error;
-    const { spec }: EtcdSnapshot = JSON.parse(found);
-    return { cluster: await getNamedCluster({ ...call, args: [spec.clusterName] }), snapshotName };
+    const snapshot = await findSnapshot(call, snapshotName, { quiet: true }).catch(() => {
+      throw error;
+    });
+    if (snapshot === undefined) throw error;
+    return { cluster: await getNamedCluster({ ...call, args: [snapshot.spec.clusterName] }), snapshot };
   }
+}
+
+/** Gets the EtcdSnapshot that this argument names. Undefined if there is none. */
+export async function findSnapshot(
+  { kubectl }: Invocation,
+  word: string,
+  options: { readonly quiet?: true } = {},
+): Promise<EtcdSnapshot | undefined> {
+  const get = [
+    'get',
+    `${etcdSnapshots.plural}.${group}`,
+    nameOf(word, etcdSnapshots),
+    '--ignore-not-found',
+    '--output=json',
+  ];
+  const found = await kubectl.read(get, options);
+  return found === '' ? undefined : JSON.parse(found);
 }
 
 /**

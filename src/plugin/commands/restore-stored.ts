@@ -1,5 +1,5 @@
-// Resolves `restore` with --filename, --cluster-id or --snapshot. These need only the store: no status, and no
-// EtcdSnapshot.
+// Resolves `restore` with --filename, --cluster-id or --snapshot, and for a cluster that has not started. These need
+// only the store: no status, and no EtcdSnapshot.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
 import { printableLines } from '../../values/printable.ts';
@@ -34,7 +34,7 @@ export async function resolveStoredSource(call: Invocation): Promise<CliRestoreS
     ...(target && restoreTargetFields(target)),
     ...decryptionFor(call, cluster, selected),
   };
-  return { cluster, restore, data: 'that backup' };
+  return { cluster, restore, isChosenInStore: true, data: 'that backup' };
 }
 
 /**

@@ -28,7 +28,7 @@ class WithShop extends Kubectl {
     super([]);
     this.#operator = operator;
     const metadata = { namespace: 'prod', name: 'shop', annotations };
-    this.#shop = { metadata, spec: { size: 3, paused: false, ...spec }, status: { size: 3, ...status } };
+    this.#shop = { metadata, spec: { size: 3, paused: false, storage: {}, ...spec }, status: { size: 3, ...status } };
   }
 
   override read([verb, kind]: readonly string[], { input }: { readonly input?: string } = {}): Promise<string> {

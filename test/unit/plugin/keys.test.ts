@@ -116,7 +116,6 @@ test.each<[string, Record<string, string | boolean>, string[]?]>([
   ['Leave out NEW and --in-place', { ...usual, 'in-place': true }],
   ['Leave out NEW and --in-place', usual, ['shop', 'copy']],
   ['The history begins later', { ...usual, at: '2025-01-01T00:00:00Z' }],
-  ['--dry-run needs --prefix', { at: '60', 'in-place': true, 'dry-run': true }],
 ])('a mistake creates nothing: %s', async (words, options, ...[names]) => {
   const kubectl = new WithOperator();
   await expect(kubectl.run(options, restoreCliCommand, names)).rejects.toThrow(words);

@@ -188,11 +188,26 @@ test.each<[string, readonly EtcdCluster[], readonly string[], Invocation['option
   ["--at '10 minutes ago'", [shopWith()], ['minutes', 'ago'], { at: '10' }],
   ["--at '3:15 pm'", [shopWith()], ['shop', 'pm'], { at: '3:15' }],
   ["--at '2026-01-31 10:15'", [shopWith()], ['shop', '10:15'], { at: '2026-01-31', 'in-place': true }],
+  ['prod/shop is the original', [shopWith()], ['shop', 'shop'], { at, 'dry-run': true }],
+  ['prod/shop is the original', [shopWith()], ['shop'], { at, 'to-namespace': 'prod' }],
+  ['no Pod of another namespace can mount', [shopWith()], ['shop'], { at, 'to-namespace': 'staging' }],
+  ['has not succeeded', [shopWith()], ['monday'], { 'to-namespace': 'staging' }],
+  ['no name of a namespace', [shopWith()], ['shop'], { at, 'to-namespace': 'a; b' }],
+  ['does not work with --in-place', [shopWith()], ['shop'], { ...inPlace, 'to-namespace': 'staging' }],
+  ['--size must be one of', [shopWith()], ['shop', 'copy'], { at, size: '2' }],
   ['Name an EtcdSnapshot', [shopWith()], [], { 'in-place': true }],
 ])('restore creates nothing, and says: %s', async (says, clusters, words, options) => {
   const namespace = new Namespace(...clusters);
   await expect(namespace.run('restore', words, options)).rejects.toThrow(says);
   expect(namespace.created).toEqual([]);
+});
+
+test('a cluster that waits for a choice about its backups is not said to have none', async () => {
+  const waiting = { ...shopWith(), status: { observedGeneration: 1 } };
+  expect(whyNotCovered(waiting, { target: 'Newest' }, clock)).toContain('kubectl etcdc backups shop');
+  const namespace = new Namespace(waiting);
+  // Without an operator, the Pod that lists the store has no image.
+  await expect(namespace.run('restore', ['shop'], inPlace)).rejects.toThrow('--agent-image');
 });
 
 test('history names the field that a cluster lacks, and says when nothing can be restored', async () => {

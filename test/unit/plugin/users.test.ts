@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../../src/crd/schema/etcduser.ts';
 import { accessScreen, ownUsersScreen } from '../../../src/plugin/access-screen.ts';
-import { restoredClusterManifest } from '../../../src/plugin/commands/restore.ts';
+import { cloneOf } from '../../../src/plugin/clone/manifest.ts';
 import { podEnvSnippet, shellSnippet } from '../../../src/plugin/connect/snippets.ts';
 import { clusterConnectionInfo, userConnectionInfo } from '../../../src/plugin/connect/connection-info.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
@@ -151,15 +151,19 @@ describe('a tenant, who cannot read the cluster, sees its keys', () => {
   });
 });
 
+const request = {
+  namespace: 'platform',
+  name: 'copy',
+  restore: { source: 'Snapshot', snapshotName: 'first' },
+} as const;
+
 test('a copy from a snapshot has the users of its cluster, and is not open to other namespaces', () => {
-  const copy = JSON.stringify(
-    restoredClusterManifest(clusterWith(shared), 'copy', { source: 'Snapshot', snapshotName: 'first' }),
-  );
+  const copy = JSON.stringify(cloneOf(clusterWith(shared), request).manifest);
   expect(['report', 'delegations'].filter((word) => copy.includes(word))).toEqual(['report']);
 });
 
 test('a copy of a cluster that asks for neither a certificate nor a user says so', () => {
   const spec = defaulted({ tls: { client: { mode: 'Require', requireCertificate: false } } });
-  const copy = restoredClusterManifest({ spec }, 'copy', { source: 'Snapshot', snapshotName: 'first' });
+  const copy = cloneOf({ spec }, request).manifest;
   expect(copy).toMatchObject({ spec: { auth: { enabled: false } } });
 });
