@@ -1132,6 +1132,13 @@ test/contract/history/history-keys.contract.ts:
   - no agent brings a key back twice
   - a restore of keys does not fill the database
   - keys of another EtcdCluster with the same name never come back
+test/contract/history/keys-namespace.test.ts:
+  - a Kubernetes namespace never comes back Terminating
+  - a namespace is restored below one prefix only, and never below a guessed one
+  - no object is restored into a namespace that exists
+  - the own key of a namespace is written last
+test/unit/agent/keys/kubernetes.test.ts:
+  - the restore of a namespace writes no cluster-scoped object
 test/unit/controllers/operation/keys.test.ts:
   - no RestoreKeys begins while the agent of a deleted one with its name can still write
   - a dry run never gets an agent that writes

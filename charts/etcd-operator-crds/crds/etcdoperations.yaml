@@ -407,10 +407,17 @@ spec:
                 restoreKeys:
                   description: "For the type RestoreKeys: the keys that come back, and their recovery target. The cluster needs backup.history."
                   x-kubernetes-validations:
-                    - rule: has(self.prefix) != has(self.key)
-                      message: set either prefix or key
-                    - rule: has(self.time) == (self.target == 'Time') && has(self.revision) == (self.target == 'Revision')
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || ([has(self.prefix), has(self.key), has(self.kubernetesNamespace)].exists_one(isSet, isSet))
+                      message: set one of prefix, key and kubernetesNamespace
+                      optionalOldSelf: true
+                    - rule: "!has(self.etcdPrefix) || has(self.kubernetesNamespace)"
+                      message: etcdPrefix needs kubernetesNamespace. To restore all keys below it, set prefix
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (has(self.target) || has(self.kubernetesNamespace))
+                      message: "set target: only kubernetesNamespace has a default"
+                      optionalOldSelf: true
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (has(self.time) == (has(self.target) && self.target == 'Time') && has(self.revision) == (has(self.target) && self.target == 'Revision'))
                       message: the target Time needs time, and the target Revision needs revision. Other targets have neither. Set target to match
+                      optionalOldSelf: true
                   type: object
                   properties:
                     prefix:
@@ -427,12 +434,24 @@ spec:
                       x-kubernetes-validations:
                         - rule: self != ''
                           message: "key must not be empty: write the whole name of a key"
+                    kubernetesNamespace:
+                      type: string
+                      maxLength: 63
+                      description: "Instead of prefix: a deleted namespace of a Kubernetes control plane that keeps its data in this cluster, with all its objects. Stop its kube-controller-manager first."
+                      x-kubernetes-validations:
+                        - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                          message: kubernetesNamespace must be the name of a namespace, such as shop
+                    etcdPrefix:
+                      type: string
+                      maxLength: 1024
+                      description: "For kubernetesNamespace: the --etcd-prefix of its kube-apiserver, such as /registry. Default: the only prefix that has this namespace."
+                      minLength: 1
                     target:
                       type: string
                       enum:
                         - Time
                         - Revision
-                      description: "Which field names the recovery target: time or revision."
+                      description: "Which field names the recovery target: time or revision. Default, only for kubernetesNamespace: the last revision before its newest deletion began."
                     time:
                       type: string
                       format: date-time
@@ -460,10 +479,15 @@ spec:
                       maxLength: 253
                       description: "Name of a Secret in the same namespace, with private keys of age. Default: the history is not encrypted."
                       minLength: 1
-                  required:
-                    - target
+                  x-kubernetes-map-type: atomic
                 listChanges:
                   description: "For the type ListChanges: the key. The cluster needs backup.history."
+                  x-kubernetes-validations:
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (has(self.key) != has(self.kubernetesNamespace))
+                      message: set either key or kubernetesNamespace
+                      optionalOldSelf: true
+                    - rule: "!has(self.etcdPrefix) || has(self.kubernetesNamespace)"
+                      message: etcdPrefix needs kubernetesNamespace. To restore all keys below it, set prefix
                   type: object
                   properties:
                     key:
@@ -473,6 +497,18 @@ spec:
                       x-kubernetes-validations:
                         - rule: self != ''
                           message: "key must not be empty: write the whole name of a key"
+                    kubernetesNamespace:
+                      type: string
+                      maxLength: 63
+                      description: "Instead of key: the own key of this namespace, of a Kubernetes control plane that keeps its data in this cluster."
+                      x-kubernetes-validations:
+                        - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                          message: kubernetesNamespace must be the name of a namespace, such as shop
+                    etcdPrefix:
+                      type: string
+                      maxLength: 1024
+                      description: "For kubernetesNamespace: the --etcd-prefix of its kube-apiserver, such as /registry. Default: the only prefix that has this namespace."
+                      minLength: 1
                     time:
                       type: string
                       format: date-time
@@ -488,8 +524,7 @@ spec:
                       maxLength: 253
                       description: "Name of a Secret in the same namespace, with private keys of age. Default: the history is not encrypted."
                       minLength: 1
-                  required:
-                    - key
+                  x-kubernetes-map-type: atomic
                 check:
                   description: "For the type CheckPerformance: how the agent writes, and what happens meanwhile. Default: 150 writes a second for 1m, without faults."
                   x-kubernetes-validations:
@@ -752,7 +787,21 @@ spec:
                     added:
                       type: integer
                       format: int64
-                      description: Number of keys that did not exist at the recovery target. They stay.
+                      description: Number of keys that did not exist at the recovery target. They stay. Absent for a namespace.
+                    kubernetesNamespace:
+                      description: "For kubernetesNamespace in the spec: the namespace that the agent has found."
+                      type: object
+                      properties:
+                        revision:
+                          type: integer
+                          format: int64
+                          description: The revision of the recovery target.
+                        creationTime:
+                          type: string
+                          format: date-time
+                          description: Its creationTimestamp. Absent if its value is encrypted.
+                      required:
+                        - revision
                     warning:
                       type: string
                       maxLength: 1024
@@ -765,7 +814,6 @@ spec:
                     - writtenSince
                     - tooLarge
                     - unchanged
-                    - added
                 restored:
                   description: "For the type RestoreKeys: what the last agent of the operation has changed."
                   type: object
@@ -881,7 +929,21 @@ spec:
                     added:
                       type: integer
                       format: int64
-                      description: Number of keys that did not exist at the recovery target. They stay.
+                      description: Number of keys that did not exist at the recovery target. They stay. Absent for a namespace.
+                    kubernetesNamespace:
+                      description: "For kubernetesNamespace in the spec: the namespace that the agent has found."
+                      type: object
+                      properties:
+                        revision:
+                          type: integer
+                          format: int64
+                          description: The revision of the recovery target.
+                        creationTime:
+                          type: string
+                          format: date-time
+                          description: Its creationTimestamp. Absent if its value is encrypted.
+                      required:
+                        - revision
                     warning:
                       type: string
                       maxLength: 1024
@@ -894,7 +956,6 @@ spec:
                     - writtenSince
                     - tooLarge
                     - unchanged
-                    - added
                 changes:
                   description: "For the type ListChanges: the result. It has no values."
                   type: object
@@ -936,6 +997,10 @@ spec:
                             type: string
                             maxLength: 32
                             description: "For Put: the ID of the lease in hexadecimal, if the key has one."
+                          kubernetesObject:
+                            type: string
+                            maxLength: 253
+                            description: "For the Put of a Kubernetes object: Terminating if it has a deletionTimestamp, Encrypted if that cannot be read, and otherwise Active."
                         required:
                           - time
                           - revision

@@ -4,23 +4,23 @@ import { open } from 'node:fs/promises';
 import { readerOf, readKeyValue, type KeyMutation } from '../../etcd/txn-bytes.ts';
 import { isTombstone, readKeyPages } from '../formats/key-bucket.ts';
 import type { ProgressTools } from '../progress.ts';
-import type { KeySelection } from './key-range.ts';
+import type { KeySelection } from './key-selection.ts';
 
 /** Yields the puts and deletes of the selected keys that a base snapshot has, the oldest first. */
 export async function* changesInBase(
   path: string,
-  range: KeySelection,
+  selection: KeySelection,
   report: ProgressTools['progress'],
 ): AsyncGenerator<readonly KeyMutation[]> {
   await using file = await open(path);
   for await (const { entries, done, total } of readKeyPages(file)) {
     report({ done, total, unit: 'Bytes' });
     yield entries
-      .filter(([, stored]) => range.mayOccurIn(stored))
+      .filter(([, stored]) => selection.mayOccurIn(stored))
       .map(([revision, stored]): KeyMutation => {
         const put = readKeyValue(readerOf(stored), stored.length);
         return isTombstone(revision) ? { key: put.key } : { key: put.key, put };
       })
-      .filter(({ key }) => range.has(key));
+      .filter(({ key }) => selection.has(key));
   }
 }

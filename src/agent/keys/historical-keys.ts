@@ -59,6 +59,11 @@ export class HistoricalKeyStore implements Disposable {
     }
   }
 
+  keepOnly(isKept: (key: Uint8Array) => boolean): void {
+    this.#database.function('is_kept', (key) => Number(key instanceof Uint8Array && isKept(key)));
+    this.#database.exec('DELETE FROM keys WHERE NOT is_kept(key)');
+  }
+
   count(): number {
     return Number(this.#database.prepare('SELECT count(*) AS count FROM keys').get()?.['count']);
   }

@@ -13,7 +13,7 @@ import {
   type KeyValueView,
 } from '../../etcd/txn-bytes.ts';
 import type { MemberConnection } from '../history/follow/member-connection.ts';
-import type { KeySelection } from './key-range.ts';
+import type { KeyRange } from './key-selection.ts';
 import type { HistoricalKey } from './historical-keys.ts';
 
 /** The current values of some keys in the running cluster, read at one revision. */
@@ -68,7 +68,7 @@ export async function readLiveKeys(
  */
 export async function countKeys(
   call: () => MemberCall,
-  range: KeySelection,
+  range: KeyRange,
   boundaries: Iterable<Uint8Array>,
 ): Promise<number> {
   let total = 0;
@@ -92,21 +92,25 @@ export async function findEndedLeases(
   return ended;
 }
 
-/** A put that applies only if the key still has the mod revision that was read. */
-export interface ConditionalWrite extends HistoricalKey {
+export interface ReadKey {
+  readonly key: Uint8Array;
   /** The mod revision of the key when it was read. Zero: the key did not exist. */
   readonly modRevision: bigint;
 }
 
+/** A put that applies only if the key still has the mod revision that was read. */
+export type ConditionalWrite = HistoricalKey & ReadKey;
+
 /**
  * Writes all keys or none, in one transaction, and resolves to its revision. Undefined: a key has changed since it was
- * read, or a lease has ended.
+ * read, or a lease has ended. `guards`: further keys that must be unchanged.
  */
 export async function writeKeysIfUnchanged(
   { connection, deadline }: BatchCalls,
   writes: readonly ConditionalWrite[],
+  guards: readonly ReadKey[],
 ): Promise<bigint | undefined> {
-  for (const write of writes) writeComparison(write);
+  for (const read of [...guards, ...writes]) writeComparison(read);
   for (const write of writes) writePut(requestWriter, write.key, write);
   try {
     const { revision, reader } = await connection.sendRaw('KV/Txn', requestWriter.take(), { deadline });
@@ -119,7 +123,7 @@ export async function writeKeysIfUnchanged(
 }
 
 /** Appends a Compare with `target`, `key` and `mod_revision` to a TxnRequest. */
-function writeComparison({ key, modRevision }: ConditionalWrite): void {
+function writeComparison({ key, modRevision }: ReadKey): void {
   requestWriter.beginField(1, 2 + fieldSize(key.length) + int64FieldSize(modRevision));
   requestWriter.uint(varintTag(2)).uint(Target.MOD).bytesField(3, key).uint(varintTag(6)).int64(modRevision);
 }

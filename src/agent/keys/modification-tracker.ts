@@ -9,7 +9,8 @@ import type { HistoryEntryContent } from '../history/entry.ts';
 import { readHistoryEntries } from '../history/reader.ts';
 import { continuousRangesOf } from '../history/continuous-ranges.ts';
 import { withIdleTimeout } from '../idle-timeout.ts';
-import type { KeySelection } from './key-range.ts';
+import type { DeletedNamespace } from './deleted-namespace.ts';
+import type { KeySelection } from './key-selection.ts';
 import type { RestoreKeysTask } from '../protocol/keys-task.ts';
 import type { HistoricalKeyStore } from './historical-keys.ts';
 import { listOwnHistory, historyCatalogOf, type KeysTools } from './own-history.ts';
@@ -17,7 +18,9 @@ import { listOwnHistory, historyCatalogOf, type KeysTools } from './own-history.
 export interface KeyRestoreContext {
   readonly task: RestoreKeysTask;
   readonly tools: KeysTools;
-  readonly range: KeySelection;
+  readonly selection: KeySelection;
+  /** Only in the restore of a Kubernetes namespace. */
+  readonly namespace?: DeletedNamespace;
   readonly old: HistoricalKeyStore;
   readonly connection: MemberConnection;
 }
@@ -72,8 +75,8 @@ export class ModificationTracker {
   }
 
   #markKeys(entry: HistoryEntryContent): void {
-    const { range, old } = this.#context;
-    for (const { key } of range.changesIn(entry)) old.markModified(key);
+    const { selection, old } = this.#context;
+    for (const { key } of selection.changesIn(entry)) old.markModified(key);
   }
 
   async #openWatch(revision: bigint): Promise<AsyncGenerator<readonly Transaction[]>> {

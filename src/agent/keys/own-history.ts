@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { Bug } from '../../errors.ts';
 import { clockSkewToleranceMs, parseTimeMs } from '../../values/time.ts';
 import { downloadVerifiedSnapshot, type FetchTools } from '../restore/download.ts';
 import { correctedTime } from '../history/clock-periods.ts';
@@ -15,7 +16,7 @@ import { confirmedChoice } from '../replay/confirmed-choice.ts';
 import type { ReplayTarget } from '../protocol/replay-task.ts';
 import { fetchFirstUsableBase } from '../replay/usable-base.ts';
 import { changesInBase } from './base-changes.ts';
-import type { KeySelection } from './key-range.ts';
+import type { KeySelection } from './key-selection.ts';
 import type { HistoryTaskFields, RestoreKeysTask } from '../protocol/keys-task.ts';
 import type { HistoricalKeyStore } from './historical-keys.ts';
 
@@ -75,15 +76,17 @@ export async function listOnceCaughtUp(
 
 /**
  * Loads the selected etcd keys, as they were at the recovery target, from the continuous backup into the temporary
- * database `old`. Throws an `AgentError` for a target that a full restore would refuse too.
+ * database `old`. Throws an `AgentError` for a target that a full restore would refuse too. Resolves to the revision
+ * of the target.
  */
 export async function loadKeysAtTarget(
   task: RestoreKeysTask,
-  range: KeySelection,
-  old: HistoricalKeyStore,
+  selection: KeySelection,
+  old: Pick<HistoricalKeyStore, 'apply'>,
   tools: KeysTools,
-) {
+): Promise<bigint> {
   const { moment: target, askedTime, folder } = task;
+  if (target === undefined) throw new Bug('a restore of keys without a recovery target');
   const catalog = historyCatalogOf(task, tools);
   const { choice } = await confirmedChoice(
     catalog,
@@ -99,7 +102,7 @@ export async function loadKeysAtTarget(
     await downloadVerifiedSnapshot(each, path, tools);
   });
   const report = throttleReports(tools);
-  for await (const changes of changesInBase(path, range, report)) old.apply(changes);
+  for await (const changes of changesInBase(path, selection, report)) old.apply(changes);
   await rm(path);
   const total = Number(highestRevisionOf(restorePlan) - base.revision);
   let last = { revision: base.revision, time: 0 };
@@ -110,9 +113,10 @@ export async function loadKeysAtTarget(
   })) {
     tools.stopping.throwIfAborted();
     last = entries.findLast(({ kind }) => kind === 'Transaction') ?? last;
-    for (const entry of entries) old.apply(range.changesIn(entry));
+    for (const entry of entries) old.apply(selection.changesIn(entry));
     report({ done: Number(last.revision - base.revision), total, unit: 'Revisions' });
   }
   const written = correctedTime(restorePlan.range.periods, last.revision, last.time, tools.now());
   if (isLaterThanRequest(written, askedTime)) throw futureTargetError([restorePlan.range]);
+  return last.revision;
 }

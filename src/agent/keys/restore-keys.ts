@@ -22,7 +22,9 @@ import { DiscontinuityError } from '../history/follow/listener.ts';
 import { SourceCluster } from '../history/follow/source.ts';
 import { throttleReports } from '../progress.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
-import { KeySelection } from './key-range.ts';
+import { loadDeletedNamespace } from './deleted-namespace.ts';
+import { KeyRange } from './key-selection.ts';
+import { assertNamespaceGone } from './namespace-guard.ts';
 import type { RestoreKeysTask } from '../protocol/keys-task.ts';
 import {
   countKeys,
@@ -33,6 +35,7 @@ import {
   type BatchCalls,
   writeKeysIfUnchanged,
   type ConditionalWrite,
+  type ReadKey,
 } from './live-keys.ts';
 import { HistoricalKeyStore, estimatedKeyBytes, type HistoricalKey } from './historical-keys.ts';
 import { OutcomeTally, decideKey, type KeyDecision } from './outcome.ts';
@@ -47,14 +50,13 @@ export interface RestoreKeysTools extends KeysTools {
 /** Runs the task RestoreKeys: writes keys from a point in time back into the running cluster, or previews that. */
 export async function runRestoreKeys(task: RestoreKeysTask, tools: RestoreKeysTools): Promise<AgentAnswer> {
   await recreateFolder(task.folder);
-  const range = new KeySelection(task.keys);
   using old = new HistoricalKeyStore(join(task.folder, 'keys'));
-  await loadKeysAtTarget(task, range, old, tools);
+  const loaded = await loadSelectedKeys(task, old, tools);
   const { cluster, endpoints, shunned } = task;
   const settings = { clusterID: fromHex(cluster.id), endpoints, shunned: shunned.map(fromHex) };
   try {
     const source = new SourceCluster({ ...settings, identity: tools.identity });
-    return { ok: true, outcome: await restoreWithRetries(source, { task, tools, range, old }) };
+    return { ok: true, outcome: await restoreWithRetries(source, { task, tools, old, ...loaded }) };
   } catch (error) {
     if (error instanceof DiscontinuityError)
       throw new AgentError('KeysInterrupted', 'Etcd has ended the watch of the agent.');
@@ -64,6 +66,21 @@ export async function runRestoreKeys(task: RestoreKeysTask, tools: RestoreKeysTo
       cause: error,
     });
   }
+}
+
+/** Loads the keys of the task into `old`, as they were at the recovery target. */
+export async function loadSelectedKeys(
+  task: RestoreKeysTask,
+  old: HistoricalKeyStore,
+  tools: KeysTools,
+): Promise<Pick<KeyRestoreContext, 'selection' | 'namespace'>> {
+  if ('kubernetesNamespace' in task.keys) {
+    const namespace = await loadDeletedNamespace(task, task.keys, old, tools);
+    return { selection: namespace.contents, namespace };
+  }
+  const selection = new KeyRange(task.keys);
+  await loadKeysAtTarget(task, selection, old, tools);
+  return { selection };
 }
 
 const isCallError = (error: unknown): boolean => error instanceof EtcdError || Object(error).details !== undefined;
@@ -130,12 +147,14 @@ export class KeyRestorer {
   constructor(context: KeyRestoreContext) {
     const { previewRevision } = context.task;
     this.#context = context;
+    // Each transaction also compares the own key of the namespace.
+    if (context.namespace !== undefined) this.#limits.keys -= 1;
     this.#modifications =
       previewRevision === undefined ? undefined : new ModificationTracker(context, BigInt(previewRevision));
   }
 
   async run(): Promise<KeyRestoreOutcome> {
-    const { connection, old, range, task, tools } = this.#context;
+    const { connection, old, namespace, task, tools } = this.#context;
     const revision = await connection.call(batchDeadlineMs).linearizableRead();
     await this.#modifications?.trackUpTo(revision);
     const report = throttleReports(tools);
@@ -147,19 +166,35 @@ export class KeyRestorer {
     for (let keys = nextBatch(); keys.length > 0; keys = nextBatch()) {
       tools.stopping.throwIfAborted();
       report({ done, total, unit: 'Keys' });
-      if (await this.#restoreBatch(keys).catch((error: unknown) => this.#handleRequestLimit(keys, error))) {
+      if (await this.#tryBatch(keys)) {
         last = keys.at(-1)?.key;
         done += keys.length;
       }
     }
+    // Last, because kube-apiserver creates nothing in a namespace that does not exist. So no controller can put an
+    // empty PVC in place of one that is still to come.
+    if (namespace !== undefined) while (!(await this.#tryBatch([namespace.own]))) tools.stopping.throwIfAborted();
     const call = () => connection.call(batchDeadlineMs);
     const isPreview = this.#modifications === undefined && this.#uncountedBytes > 0;
     return withoutUndefined<KeyRestoreOutcome>({
       ...this.#tally.counts,
       comparedRevision: Number(revision),
-      added: Math.max((await countKeys(call, range, old.boundaries(keysPerCount))) - this.#present, 0),
+      added: await this.#countAdded(call),
+      kubernetesNamespace: namespace?.status,
       warning: isPreview ? quotaProblem(await call().status(), this.#uncountedBytes, task.quota) : undefined,
     });
+  }
+
+  /** Undefined for a namespace: its keys are no range that etcd could count. */
+  async #countAdded(call: () => MemberCall): Promise<number | undefined> {
+    const { selection, old } = this.#context;
+    if (!(selection instanceof KeyRange)) return undefined;
+    return Math.max((await countKeys(call, selection, old.boundaries(keysPerCount))) - this.#present, 0);
+  }
+
+  /** True: the keys are done with. */
+  #tryBatch(keys: readonly HistoricalKey[]): Promise<boolean> {
+    return this.#restoreBatch(keys).catch((error: unknown) => this.#handleRequestLimit(keys, error));
   }
 
   /**
@@ -169,13 +204,14 @@ export class KeyRestorer {
   async #restoreBatch(keys: readonly HistoricalKey[]): Promise<boolean> {
     const call = this.#context.connection.call(batchDeadlineMs);
     const calls = { connection: this.#context.connection, deadline: Date.now() + batchDeadlineMs };
+    const guards = await this.#guardNamespace(calls);
     const judged = await this.#decideBatch(calls, keys);
     const writes = judged.filter((each) => each.writes);
     const size = totalBytes(writes);
     collectGarbageAfter(totalBytes(keys));
     if (this.#modifications !== undefined && writes.length > 0) {
       await this.#assertFitsQuota(call, size);
-      const revision = await writeKeysIfUnchanged(calls, writes);
+      const revision = await writeKeysIfUnchanged(calls, writes, guards);
       if (revision === undefined) return false;
       this.#modifications.trackOwnWrite(revision);
     }
@@ -185,6 +221,18 @@ export class KeyRestorer {
       modRevision !== 0n || (writes && this.#modifications !== undefined);
     this.#present += judged.filter(isThere).length;
     return true;
+  }
+
+  /** Throws if the namespace exists. Resolves to the key that a write must compare, so that this still holds then. */
+  async #guardNamespace(calls: BatchCalls): Promise<readonly ReadKey[]> {
+    const { namespace, old, task } = this.#context;
+    if (namespace === undefined) return [];
+    const { key } = namespace.own;
+    const { revision, values } = await readLiveKeys(calls, [namespace.own]);
+    await this.#modifications?.trackUpTo(revision);
+    const [live] = values;
+    assertNamespaceGone(namespace, { live, isTouched: old.isModified(key), previewRevision: task.previewRevision });
+    return [{ key, modRevision: live?.modRevision ?? 0n }];
   }
 
   async #decideBatch(calls: BatchCalls, keys: readonly HistoricalKey[]): Promise<readonly DecidedKey[]> {

@@ -1,4 +1,5 @@
 // What the operator asks of an agent that reads single keys in a history. Times are RFC 3339, IDs are hexadecimal.
+import type { KubernetesNamespace } from '../../crd/helpers/kubernetes-keys.ts';
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { RecordTask } from './record-task.ts';
 import type { ReplayTarget } from './replay-task.ts';
@@ -15,14 +16,18 @@ export interface HistoryTaskFields extends Pick<RecordTask, 'cluster' | 'earlier
   readonly delayMs: number;
 }
 
+export type PrefixOrKey = { readonly prefix: string } | { readonly key: string };
+
 /**
  * The agent's task to compare the keys at a point in time with those of the running cluster, and to write them back if
  * `previewRevision` is set.
  */
 export interface RestoreKeysTask extends HistoryTaskFields, Pick<RecordTask, 'endpoints'> {
   readonly kind: 'RestoreKeys';
-  readonly keys: { readonly prefix: string } | { readonly key: string };
-  readonly moment: Exclude<ReplayTarget, { readonly target: 'Newest' }>;
+  /** A namespace is no filter beside `prefix`: an agent of another release would ignore it, and restore all keys. */
+  readonly keys: PrefixOrKey | KubernetesNamespace;
+  /** Absent only for a namespace: the last revision before its newest deletion began. */
+  readonly moment?: Exclude<ReplayTarget, { readonly target: 'Newest' }>;
   readonly overwrite: boolean;
   /**
    * Absent: the agent writes nothing. Otherwise it writes only keys that nobody has written or deleted after this
@@ -38,9 +43,10 @@ export interface RestoreKeysTask extends HistoryTaskFields, Pick<RecordTask, 'en
 }
 
 /** The agent's task to list the newest changes of one etcd key from the continuous backup. */
-export interface ListChangesTask extends HistoryTaskFields {
+export interface ListChangesTask extends HistoryTaskFields, Partial<KubernetesNamespace> {
   readonly kind: 'ListChanges';
-  readonly key: string;
+  /** Absent: the own key of `kubernetesNamespace`. */
+  readonly key?: string;
   /** Later changes do not count. */
   readonly time?: string;
   readonly revision?: number;

@@ -316,6 +316,8 @@ export type FailureReason =
   | 'SnapshotLacksAuth'
   | 'KeysInterrupted' // the connection to etcd has failed while the agent compared or wrote keys
   | 'KeysHeldBack' // further keys would do harm
+  | 'NamespaceExists'
+  | 'NamespaceUnclear' // no deleted Kubernetes namespace fits the task, or several do
   | 'OutOfMemory' // never from the agent itself: the operator reads it from the Pod
   | 'VolumeTooSmall'
   | 'VolumeInUse'; // the data directory has data that is not of this restore

@@ -1,10 +1,11 @@
 // The status messages for the result of RestoreKeys and ListChanges. They name no key of the data.
 // Pure.
 import type { KeyChangesStatus, KeyRestoreOutcome, RestoreKeys } from '../../crd/schema/keys.ts';
+import { namespaceWarnings } from '../../crd/helpers/kubernetes-keys.ts';
 import { openPrefixWarning } from '../../crd/helpers/open-prefix.ts';
 
 export function formatRestoreKeysOutcome(asked: RestoreKeys, outcome: KeyRestoreOutcome): string {
-  const { missing, changed, leaseEnded, writtenSince, tooLarge, unchanged, added, warning } = outcome;
+  const { missing, changed, leaseEnded, writtenSince, tooLarge, unchanged, added = 0, warning } = outcome;
   const verb = asked.dryRun === true ? 'would come' : 'came';
   const overwrites = asked.overwrite === true;
   const others: readonly (readonly [number, string])[] = [
@@ -21,6 +22,7 @@ export function formatRestoreKeysOutcome(asked: RestoreKeys, outcome: KeyRestore
     counts.length === 0 ? undefined : `Other keys: ${counts.join(', ')}.`,
     warning,
     openPrefixWarning(asked.prefix),
+    ...(asked.dryRun === true ? namespaceWarnings(outcome, asked) : []),
   ]
     .filter((sentence) => sentence !== undefined)
     .join(' ');

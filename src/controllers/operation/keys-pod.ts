@@ -2,6 +2,7 @@
 import type { V1PodSpec } from '@kubernetes/client-node';
 import type { KeysTask, HistoryTaskFields, RestoreKeysTask } from '../../agent/protocol/keys-task.ts';
 import { agentContainer, identitiesFolder } from '../../agent/protocol/task.ts';
+import { withPreviewTarget } from '../../crd/helpers/kubernetes-keys.ts';
 import { earlierClusterIDs } from '../../crd/helpers/recovery.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
@@ -35,7 +36,7 @@ export function keysTask(operation: EtcdOperation, cluster: EtcdCluster): KeysTa
   return {
     kind: 'RestoreKeys',
     ...history,
-    ...keySelectionOf(restoreKeys),
+    ...keySelectionOf(withPreviewTarget(restoreKeys, operation.status?.preview)),
     ...clusterAccessOf(cluster),
     ...(previewRevision === undefined ? {} : { previewRevision }),
     folder: `${scratchVolume.mount.mountPath}/keys`,
@@ -66,11 +67,19 @@ const idOf = ({ metadata: { namespace = '', name = '' } = {}, status }: EtcdClus
 
 type KeySelection = Pick<RestoreKeysTask, 'keys' | 'moment' | 'overwrite'>;
 
-const keySelectionOf = ({ prefix, key = '', time, revision, overwrite = false }: RestoreKeys): KeySelection => ({
-  keys: prefix === undefined ? { key } : { prefix },
-  moment: time === undefined ? { target: 'Revision', revision: String(revision) } : { target: 'Time', time },
-  overwrite,
-});
+function keySelectionOf(asked: RestoreKeys): KeySelection {
+  const { prefix, key = '', kubernetesNamespace, etcdPrefix, time, revision, overwrite = false } = asked;
+  const range = prefix === undefined ? { key } : { prefix };
+  return {
+    keys:
+      kubernetesNamespace === undefined
+        ? range
+        : { kubernetesNamespace, ...(etcdPrefix !== undefined && { etcdPrefix }) },
+    ...(time !== undefined && { moment: { target: 'Time', time } }),
+    ...(revision !== undefined && { moment: { target: 'Revision', revision: String(revision) } }),
+    overwrite,
+  };
+}
 
 /** etcd's own default quota. */
 const defaultQuotaBytes = 2 ** 31;

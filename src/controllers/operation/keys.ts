@@ -110,7 +110,7 @@ const restoringProgress = inProgress(
  * corrected the cause for 10 minutes. People leave a failed operation behind, and create another.
  */
 const isFinalFailure = ({ now, operation }: ObservedOperation, reason: string): boolean =>
-  ['MomentNotCovered', 'SnapshotUnclear'].includes(reason) ||
+  ['MomentNotCovered', 'SnapshotUnclear', 'NamespaceExists', 'NamespaceUnclear'].includes(reason) ||
   (reason === 'DecryptionFailed' && decryptionSecretOf(operation) === undefined) ||
   (natureOf(reason) === 'person' && now - parseTimeMs(operation.status?.startTime ?? '') >= 600_000);
 

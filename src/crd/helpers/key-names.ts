@@ -34,10 +34,18 @@ export const usageWithoutNames = ({ sample, ...report }: UsageReport): UsageRepo
 
 const keyGroups = ['missing', 'changed', 'leaseEnded', 'writtenSince', 'tooLarge'] as const;
 
-export const outcomeWithoutNames = (outcome: KeyRestoreOutcome): KeyRestoreOutcome => ({
+/** The outcome with another list of names in each group of keys. */
+export const mapKeyNames = (
+  outcome: KeyRestoreOutcome,
+  map: (names: readonly string[]) => readonly string[],
+): KeyRestoreOutcome => ({
   ...outcome,
-  ...Object.fromEntries(keyGroups.map((group) => [group, { count: outcome[group].count, names: [] }])),
+  ...Object.fromEntries(
+    keyGroups.map((group) => [group, { count: outcome[group].count, names: map(outcome[group].names) }]),
+  ),
 });
+
+export const outcomeWithoutNames = (outcome: KeyRestoreOutcome): KeyRestoreOutcome => mapKeyNames(outcome, () => []);
 
 export function statusWithoutNames<S extends NamingResults>(status: S): S {
   const { usage, preview, restored } = status;

@@ -105,4 +105,12 @@ export const restoreReasons = {
     'The agent writes no further keys: etcd has an alarm or too little room, or the preview is too old.',
     'Fix what the message names. The operation then goes on by itself. To stop it, delete the EtcdOperation.',
   ),
+  NamespaceExists: person(
+    'The Kubernetes namespace of a restore of keys exists: it is still Terminating, was created again, or is back already.',
+    'Wait until a Terminating namespace is gone. Delete a new one only if you do not need it, and then name the recovery target that the message has. Create the EtcdOperation again.',
+  ),
+  NamespaceUnclear: person(
+    'The history does not show which Kubernetes namespace to restore, or when its deletion began.',
+    'Create the EtcdOperation again, with `etcdPrefix` or a recovery target, as the message says. `kubectl etcdc history --kubernetes-namespace` lists the deletions.',
+  ),
 } as const;

@@ -1,7 +1,8 @@
 // The schemas of the operations that read single keys in a history: RestoreKeys and ListChanges.
 import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
-import { choice, flag, integer, list, object, text, time, openEnum } from './schema.ts';
+import { patterns } from './patterns.ts';
+import { choice, flag, integer, list, object, text, time, openEnum, unlessStored } from './schema.ts';
 
 const revisionField = (description: string) =>
   integer(description, { format: 'int64', minimum: 1, maximum: Number.MAX_SAFE_INTEGER });
@@ -17,12 +18,40 @@ const decryptionSecret = Type.Optional(
   }),
 );
 
+const namespaceFields = (description: string) => ({
+  kubernetesNamespace: Type.Optional(
+    text(description, {
+      maxLength: 63,
+      rules: [{ rule: `self.matches('^${patterns.namespace}$')`, message: messages.keysNamespace }],
+    }),
+  ),
+  etcdPrefix: Type.Optional(
+    text(
+      'For kubernetesNamespace: the --etcd-prefix of its kube-apiserver, such as /registry. Default: the only prefix that has this namespace.',
+      { minLength: 1, maxLength: 1024 },
+    ),
+  ),
+});
+
+const etcdPrefixRule = {
+  rule: '!has(self.etcdPrefix) || has(self.kubernetesNamespace)',
+  message: messages.keysEtcdPrefix,
+};
+
 export const restoreKeysSchema = object(
   'For the type RestoreKeys: the keys that come back, and their recovery target. The cluster needs backup.history.',
   {
     prefix: Type.Optional(keyField('All keys that begin with this text, such as /shop/.', messages.keysEmptyPrefix)),
     key: Type.Optional(keyField('Instead of prefix: only this key.', messages.keysEmptyKey)),
-    target: choice('Which field names the recovery target: time or revision.', ['Time', 'Revision']),
+    ...namespaceFields(
+      'Instead of prefix: a deleted namespace of a Kubernetes control plane that keeps its data in this cluster, with all its objects. Stop its kube-controller-manager first.',
+    ),
+    target: Type.Optional(
+      choice(
+        'Which field names the recovery target: time or revision. Default, only for kubernetesNamespace: the last revision before its newest deletion began.',
+        ['Time', 'Revision'],
+      ),
+    ),
     time: Type.Optional(
       time('For the target Time: the point in time, with its time zone, such as 2026-01-31T10:14:59Z.'),
     ),
@@ -42,23 +71,41 @@ export const restoreKeysSchema = object(
   },
   {
     rules: [
-      { rule: 'has(self.prefix) != has(self.key)', message: messages.keysChoice },
-      {
-        rule: "has(self.time) == (self.target == 'Time') && has(self.revision) == (self.target == 'Revision')",
+      // An operator that does not know kubernetesNamespace would restore all of a prefix beside it.
+      unlessStored({
+        rule: '[has(self.prefix), has(self.key), has(self.kubernetesNamespace)].exists_one(isSet, isSet)',
+        message: messages.keysChoice,
+      }),
+      etcdPrefixRule,
+      unlessStored({ rule: 'has(self.target) || has(self.kubernetesNamespace)', message: messages.keysTarget }),
+      unlessStored({
+        rule: "has(self.time) == (has(self.target) && self.target == 'Time') && has(self.revision) == (has(self.target) && self.target == 'Revision')",
         message: messages.restoreTarget,
-      },
+      }),
     ],
   },
 );
 
-export const listChangesSchema = object('For the type ListChanges: the key. The cluster needs backup.history.', {
-  key: keyField('The whole name of the key.', messages.keysEmptyKey),
-  time: Type.Optional(time('Only changes up to this point in time count. Default: up to the end of the history.')),
-  revision: Type.Optional(
-    revisionField('Only changes up to this revision count. Default: up to the end of the history.'),
-  ),
-  decryptionSecret,
-});
+export const listChangesSchema = object(
+  'For the type ListChanges: the key. The cluster needs backup.history.',
+  {
+    key: Type.Optional(keyField('The whole name of the key.', messages.keysEmptyKey)),
+    ...namespaceFields(
+      'Instead of key: the own key of this namespace, of a Kubernetes control plane that keeps its data in this cluster.',
+    ),
+    time: Type.Optional(time('Only changes up to this point in time count. Default: up to the end of the history.')),
+    revision: Type.Optional(
+      revisionField('Only changes up to this revision count. Default: up to the end of the history.'),
+    ),
+    decryptionSecret,
+  },
+  {
+    rules: [
+      unlessStored({ rule: 'has(self.key) != has(self.kubernetesNamespace)', message: messages.changesChoice }),
+      etcdPrefixRule,
+    ],
+  },
+);
 
 const keyGroupSchema = (description: string) =>
   object(description, {
@@ -81,7 +128,15 @@ const keysOutcomeSchema = (description: string) =>
     writtenSince: keyGroupSchema('Keys that clients have written or deleted since the preview. They stay as they are.'),
     tooLarge: keyGroupSchema('Keys that do not come back, because etcd.maxRequestSize is too small for them.'),
     unchanged: int64Schema('Number of keys that already had their value at the recovery target.'),
-    added: int64Schema('Number of keys that did not exist at the recovery target. They stay.'),
+    added: Type.Optional(
+      int64Schema('Number of keys that did not exist at the recovery target. They stay. Absent for a namespace.'),
+    ),
+    kubernetesNamespace: Type.Optional(
+      object('For kubernetesNamespace in the spec: the namespace that the agent has found.', {
+        revision: int64Schema('The revision of the recovery target.'),
+        creationTime: Type.Optional(time('Its creationTimestamp. Absent if its value is encrypted.')),
+      }),
+    ),
     warning: Type.Optional(text('What would stop the restore.', { maxLength: 1024 })),
   });
 
@@ -91,6 +146,11 @@ const keyChangeSchema = object('A write or a deletion of the key.', {
   type: openEnum<'Put' | 'Delete'>('Put or Delete.'),
   size: Type.Optional(int64Schema('For Put: number of bytes in the value.')),
   lease: Type.Optional(text('For Put: the ID of the lease in hexadecimal, if the key has one.', { maxLength: 32 })),
+  kubernetesObject: Type.Optional(
+    openEnum<'Active' | 'Terminating' | 'Encrypted'>(
+      'For the Put of a Kubernetes object: Terminating if it has a deletionTimestamp, Encrypted if that cannot be read, and otherwise Active.',
+    ),
+  ),
 });
 
 const keyChangesSchema = object('For the type ListChanges: the result. It has no values.', {
@@ -114,4 +174,5 @@ export type RestoreKeys = Static<typeof restoreKeysSchema>;
 export type ListChanges = Static<typeof listChangesSchema>;
 /** What a RestoreKeys operation would change (its preview) or has changed, as its status shows it. */
 export type KeyRestoreOutcome = Static<typeof previewSchema>;
+export type ListedChange = Static<typeof keyChangeSchema>;
 export type KeyChangesStatus = Static<typeof keyChangesSchema>;

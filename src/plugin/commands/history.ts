@@ -8,7 +8,8 @@ import { tryListObjects } from '../list.ts';
 import { show } from '../output.ts';
 import { localZone } from '../recovery-target.ts';
 import { restoreTestsOf } from '../restore-tests.ts';
-import { showKeyHistory } from './keys.ts';
+import { timeoutOption } from '../wait.ts';
+import { etcdPrefixOption, parseKeyOrNamespace, showKeyHistory } from './keys.ts';
 
 export const historyCommand: Command = {
   kind: 'reads',
@@ -18,19 +19,24 @@ export const historyCommand: Command = {
   examples: [
     { does: 'Show the recovery window', line: 'history shop' },
     { does: 'Find out when a key was deleted', line: 'history shop --key=/shop/cart' },
+    { does: 'List the deletions of a Kubernetes namespace', line: 'history shop --kubernetes-namespace=web' },
   ],
   argCount: [0, 1],
   options: {
     key: { type: 'string', does: 'list when this key was written and deleted, the newest change first' },
-    at: { type: 'string', does: 'with --key: only changes up to this point in time, as in restore --at' },
+    'kubernetes-namespace': { type: 'string', does: 'like --key, for a namespace of a control plane in NAME' },
+    ...etcdPrefixOption,
+    at: { type: 'string', does: 'only list changes up to this point in time, as in restore --at' },
     'decryption-secret': { type: 'string', does: 'with --key: the Secret with the private key of the history' },
+    ...timeoutOption,
   },
   async run(call) {
-    const { key, at } = call.options;
-    if (key === undefined && at !== undefined) throw new CliError('--at needs --key.');
+    const subject = parseKeyOrNamespace(call);
+    if (subject === undefined && call.options['at'] !== undefined)
+      throw new CliError('--at needs --key or --kubernetes-namespace.');
     const cluster = await namedOrOnlyCluster(call);
     if (cluster.spec.backup?.history === undefined) throw new CliError(noHistoryMessage(cluster));
-    if (typeof key === 'string') return showKeyHistory(call, cluster, key);
+    if (subject !== undefined) return showKeyHistory(call, cluster, subject);
     const snapshots = await tryListObjects(call.kubectl, etcdSnapshots, {});
     const clock = { now: Date.now(), zone: localZone };
     const data = { ...cluster.status?.backup, restoreTests: restoreTestsOf(cluster, snapshots, clock.now) };

@@ -1,8 +1,13 @@
 // Lists the changes of a key in a history, and restores single keys into the running cluster. Only agents can read the
 // store, so each request is an EtcdOperation, and the plugin waits for its result.
+import { mapKeyNames } from '../../crd/helpers/key-names.ts';
+import { withPreviewTarget, type KubernetesNamespace } from '../../crd/helpers/kubernetes-keys.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import type { RestoreKeys } from '../../crd/schema/keys.ts';
+import type { KeyRestoreOutcome, RestoreKeys } from '../../crd/schema/keys.ts';
+import { patterns } from '../../crd/schema/patterns.ts';
+import { unquote } from '../../values/sentence.ts';
 import { shellQuote } from '../../values/shell-word.ts';
+import { changesScreen, type ChangesSubject } from '../changes-screen.ts';
 import {
   confirm,
   pluginCommandFor,
@@ -13,8 +18,9 @@ import {
 } from '../command.ts';
 import { keyRestoreConsequence } from '../consequences.ts';
 import { whyNotCovered } from '../history-coverage.ts';
-import { changesScreen, outcomeScreen, countKeyWrites } from '../keys-screens.ts';
+import { outcomeScreen, countKeyWrites, foundNamespaceScreen, type KeySelection } from '../keys-screens.ts';
 import { CliError } from '../kubectl.ts';
+import { isDryRun, show } from '../output.ts';
 import {
   localZone,
   parseRecoveryTarget,
@@ -26,13 +32,21 @@ import { resultWithNames, runOperation } from './follow.ts';
 import { requireDecryption, restoreTargetFields } from './restore-at.ts';
 import type { OperationRequest } from './tasks.ts';
 
-/** Runs `history --key`: prints the changes of one etcd key from the continuous backup. */
-export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key: string): Promise<void> {
+export const etcdPrefixOption = {
+  'etcd-prefix': { type: 'string', does: 'that flag of kube-apiserver, if several have this namespace' },
+} as const;
+
+/** Whether the options of `restore` select some keys, and not a whole cluster. */
+export const selectsKeys = ({ options }: Invocation): boolean =>
+  ['prefix', 'key', 'kubernetes-namespace', 'etcd-prefix'].some((option) => options[option] !== undefined);
+
+/** Runs `history --key` or `--kubernetes-namespace`: prints the changes of one etcd key from the continuous backup. */
+export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, subject: ChangesSubject): Promise<void> {
   const clock = { now: Date.now(), zone: localZone };
   const { at = 'newest' } = call.options;
   const { target: _, ...until } = restoreTargetFields(parseRecoveryTarget(String(at), clock));
   const decryption = requireDecryption(call, cluster);
-  const listChanges = { key: requireNonEmpty('key', key), ...until, ...decryption };
+  const listChanges = { ...subject, ...until, ...decryption };
   const changes = await runOperation(
     call,
     cluster,
@@ -42,24 +56,22 @@ export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key
   const secret =
     decryption.decryptionSecret === undefined ? '' : ` --decryption-secret=${shellQuote(decryption.decryptionSecret)}`;
   const command = (name: string): string => `${pluginCommandFor(cluster, name)}${secret}`;
-  call.say(changesScreen(changes, { key, command }, clock));
+  show(call, changes, () => changesScreen(changes, { ...subject, command }, clock));
 }
 
-/** Runs `restore --prefix` or `--key`: restores keys from the continuous backup into the running cluster. */
+/** Runs `restore --prefix`, `--key` or `--kubernetes-namespace`: restores keys into the running cluster. */
 export async function runKeyRestore(call: Invocation): Promise<void> {
   const clock = { now: Date.now(), zone: localZone };
   const keys = parseKeySelection(call);
-  const target = requirePastTarget(call, clock);
+  const target = parsePastTarget(call, keys, clock);
   const cluster = await namedOrOnlyCluster(call);
-  call.say(
-    `Recovery target: ${formatRecoveryTarget(target, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`,
-  );
-  const why = whyNotCovered(cluster, target, clock);
+  const targetText = target === undefined ? 'just before the deletion began' : formatRecoveryTarget(target, clock);
+  call.say(`Recovery target: ${targetText}, in the history of ${clusterDisplayKey(cluster)}.\n`);
+  const why = whyNotCovered(cluster, target ?? { target: 'Newest' }, clock);
   if (why !== undefined) throw new CliError(why);
   const asked: RestoreKeys = {
     ...keys,
-    ...restoreTargetFields(target),
-    target: target.target,
+    ...(target && { ...restoreTargetFields(target), target: target.target }),
     ...requireDecryption(call, cluster),
   };
   const task = { type: 'RestoreKeys', ignoreWindow: false, clusterID: cluster.status?.clusterID ?? '' } as const;
@@ -69,26 +81,50 @@ export async function runKeyRestore(call: Invocation): Promise<void> {
     { ...task, restoreKeys: { ...asked, dryRun: true } },
     'preview',
   );
-  call.say(outcomeScreen(preview, asked, 'preview'));
-  const writes = call.options['dry-run'] === true ? 0 : countKeyWrites(preview, asked);
-  if (writes === 0) return call.say('Nothing was written.\n');
+  call.say(foundNamespaceScreen(preview, asked, clock) + outcomeScreen(preview, asked, 'preview'));
+  const writes = isDryRun(call) ? 0 : countKeyWrites(preview, asked);
+  if (writes === 0) return show(call, { preview: withPlainNames(preview) }, () => 'Nothing was written.\n');
   await confirm(call, keyRestoreConsequence(writes, clusterDisplayKey(cluster)));
   printIfPaused(call, cluster);
-  const restoreKeys = { ...asked, previewRevision: preview.comparedRevision };
+  const restoreKeys = { ...withPreviewTarget(asked, preview), previewRevision: preview.comparedRevision };
   const restored = await runKeysOperation(call, cluster, { ...task, restoreKeys }, 'restored');
-  call.say(outcomeScreen(restored, asked, 'result'));
+  const data = { preview: withPlainNames(preview), restored: withPlainNames(restored) };
+  show(call, data, () => outcomeScreen(restored, asked, 'result'));
 }
 
-/** Reads --prefix, --key and --overwrite. Throws a CliError for conflicting options. */
-function parseKeySelection({ args, options }: Invocation): Pick<RestoreKeys, 'prefix' | 'key' | 'overwrite'> {
-  const { prefix, key } = options;
-  if (prefix !== undefined && key !== undefined) throw new CliError('Choose one: --prefix, or --key.');
+/** For --output: the agent has quoted unusual names for a terminal. */
+const withPlainNames = (outcome: KeyRestoreOutcome) => mapKeyNames(outcome, (names) => names.map(unquote));
+
+/** Reads which keys to restore, and --overwrite. Throws a CliError for conflicting options. */
+function parseKeySelection(call: Invocation): KeySelection {
+  const { args, options } = call;
+  const { prefix } = options;
+  const subject = parseKeyOrNamespace(call);
+  if (prefix !== undefined && subject !== undefined)
+    throw new CliError('Choose one: --prefix, --key, or --kubernetes-namespace.');
   if (args.length > 1 || options['in-place'] === true)
-    throw new CliError('--prefix and --key write into the running cluster. Leave out NEW and --in-place.');
+    throw new CliError('A restore of keys writes into the running cluster. Leave out NEW and --in-place.');
   const overwrite = options['overwrite'] === true ? { overwrite: true } : {};
-  return prefix === undefined
-    ? { key: requireNonEmpty('key', String(key)), ...overwrite }
-    : { prefix: requireNonEmpty('prefix', String(prefix)), ...overwrite };
+  return { ...(subject ?? { prefix: requireNonEmpty('prefix', String(prefix)) }), ...overwrite };
+}
+
+/** Reads --key, or --kubernetes-namespace and --etcd-prefix. Undefined without them. */
+export function parseKeyOrNamespace(call: Invocation): ChangesSubject | undefined {
+  const { key } = call.options;
+  const namespace = parseNamespace(call);
+  if (key === undefined) return namespace;
+  if (namespace !== undefined) throw new CliError('Choose one: --key, or --kubernetes-namespace.');
+  return { key: requireNonEmpty('key', String(key)) };
+}
+
+function parseNamespace({ options }: Invocation): KubernetesNamespace | undefined {
+  const { 'kubernetes-namespace': name, 'etcd-prefix': prefix } = options;
+  if (name === undefined && prefix !== undefined) throw new CliError('--etcd-prefix needs --kubernetes-namespace.');
+  if (name === undefined) return undefined;
+  if (!new RegExp(`^${patterns.namespace}$`).test(String(name)))
+    throw new CliError('--kubernetes-namespace takes the name of a namespace, such as shop.');
+  if (prefix === '') throw new CliError('--etcd-prefix is empty. Write that of kube-apiserver, such as /registry.');
+  return { kubernetesNamespace: String(name), ...(prefix !== undefined && { etcdPrefix: String(prefix) }) };
 }
 
 /** Throws a CliError for an empty option, which is mostly a shell variable that is not set. */
@@ -97,15 +133,19 @@ function requireNonEmpty(option: string, text: string): string {
   throw new CliError(`--${option} is empty. Write a name such as /shop/${option === 'key' ? 'cart' : ''}.`);
 }
 
-/** The time or revision from --at. Throws a CliError if it is missing or `newest`. */
-function requirePastTarget(
-  { options: { at = 'newest' } }: Invocation,
+/** The time or revision from --at. Undefined for the default of a namespace. Throws a CliError for `newest`. */
+function parsePastTarget(
+  { options: { at } }: Invocation,
+  { kubernetesNamespace }: KeySelection,
   clock: LocalClock,
-): Exclude<ParsedRecoveryTarget, { target: 'Newest' }> {
-  const target = parseRecoveryTarget(String(at), clock);
+): Exclude<ParsedRecoveryTarget, { target: 'Newest' }> | undefined {
+  if (at === undefined && kubernetesNamespace !== undefined) return undefined;
+  const target = parseRecoveryTarget(String(at ?? 'newest'), clock);
   if (target.target !== 'Newest') return target;
   throw new CliError(
-    "Add --at with a time before the mistake, such as '10 minutes ago'. To find it, run `kubectl etcdc history --key KEY`.",
+    kubernetesNamespace === undefined
+      ? "Add --at with a time before the mistake, such as '10 minutes ago'. To find it, run `kubectl etcdc history --key KEY`."
+      : 'Leave out --at, to get the namespace as it was just before its deletion began.',
   );
 }
 

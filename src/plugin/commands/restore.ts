@@ -19,7 +19,7 @@ import { CliError, nameArgument } from '../kubectl.ts';
 import { parseReference } from '../names.ts';
 import { createOrPrint, isDryRun, printManifest, show, type Manifest } from '../output.ts';
 import { waitForClusterIfAsked, waitOption } from '../wait.ts';
-import { runKeyRestore } from './keys.ts';
+import { etcdPrefixOption, runKeyRestore, selectsKeys } from './keys.ts';
 import { decryptionOf, findSnapshot, resolvePointInTimeSource, type CliRestoreSource } from './restore-at.ts';
 import { cloneOptions, createClone } from './restore-clone.ts';
 import { resolveStoredSource, storedSourceOptions } from './restore-stored.ts';
@@ -40,6 +40,7 @@ export const restoreCliCommand: Command = {
       line: 'restore shop --at=newest --to-namespace=staging --dry-run',
     },
     { does: 'Bring deleted keys back into shop', line: "restore shop --prefix=/shop/ --at='10 minutes ago'" },
+    { does: 'Undo `kubectl delete namespace web`', line: 'restore shop --kubernetes-namespace=web' },
   ],
   argCount: [0, 2],
   options: {
@@ -52,6 +53,11 @@ export const restoreCliCommand: Command = {
     ...storeOptions,
     prefix: { type: 'string', does: 'bring missing keys with this prefix back into NAME, after a preview' },
     key: { type: 'string', does: 'like --prefix, for one key' },
+    'kubernetes-namespace': {
+      type: 'string',
+      does: 'like --prefix, for a deleted namespace of a control plane in NAME',
+    },
+    ...etcdPrefixOption,
     overwrite: { type: 'boolean', does: 'with --prefix: also set keys back that have another value now' },
     'dry-run': { type: 'boolean', does: 'print the manifest, and change nothing. For keys: the preview' },
     ...yesOption,
@@ -59,12 +65,11 @@ export const restoreCliCommand: Command = {
     'decryption-secret': { type: 'string', does: 'the Secret with the private key, if the data is encrypted' },
   },
   async run(call) {
-    if ((call.options['prefix'] ?? call.options['key']) === undefined) return restoreCluster(call);
+    if (!selectsKeys(call)) return restoreCluster(call);
     const stray = [...storedSourceOptions, ...Object.keys(cloneOptions), 'accept-loss'].find(
       (option) => option in call.options,
     );
-    if (stray !== undefined)
-      throw new CliError(`--${stray} does not work with --prefix or --key. Nothing has changed.`);
+    if (stray !== undefined) throw new CliError(`--${stray} does not work in a restore of keys. Nothing has changed.`);
     // With --dry-run, the preview is the output.
     return runKeyRestore(call.options['output'] === undefined ? { ...call, say: call.print } : call);
   },

@@ -1,4 +1,5 @@
 // The answer of a usage report in a few sentences: what fills the file, whose it is, and the remedy. Pure.
+import { kubernetesPrefixes } from '../../crd/helpers/kubernetes-keys.ts';
 import { storedBytesOf } from '../../crd/helpers/usage.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { RankedName, UsageReport } from '../../crd/schema/usage.ts';
@@ -123,9 +124,6 @@ function hotKeyOf({ sample, rewrittenKeys, revision }: UsageReport): readonly st
 
 const withWriters = (row: RankedName): string =>
   row.writers === undefined ? row.name : `${row.name}, where ${formatWriters(row)} can write`;
-
-/** Where kube-apiserver stores its objects: by default, and in OpenShift, whose own API servers use the third. */
-const kubernetesPrefixes = ['/registry/', '/kubernetes.io/', '/openshift.io/'];
 
 const revokeLeasesAction =
   'Stop the client that grants the leases. Then wait until they expire, or revoke those without keys: see `etcdctl lease list`, `lease timetolive --keys ID` and `lease revoke ID`.';

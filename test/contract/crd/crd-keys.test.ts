@@ -30,6 +30,9 @@ const restoring = (more: RawSpec = {}): RawSpec => ({
   restoreKeys: { prefix: '/shop/', target: 'Time', time: '2026-01-31T10:14:59+01:00', ...more },
 });
 
+const namespaceRestore = (more: RawSpec = {}): RawSpec =>
+  restoring({ prefix: undefined, target: undefined, time: undefined, kubernetesNamespace: 'web', ...more });
+
 const create = (spec: RawSpec) =>
   env.api.create(`${operationsPath}?${strictValidation}`, {
     apiVersion: 'etcdoperator.dev/v1alpha1',
@@ -41,6 +44,9 @@ const create = (spec: RawSpec) =>
 test.each<[string, RawSpec]>([
   ['a prefix', restoring({ overwrite: true, previewRevision: 2 ** 40 })],
   ['a key', restoring({ prefix: undefined, key: '/a', target: 'Revision', time: undefined, revision: 2 ** 40 })],
+  ['a namespace', namespaceRestore()],
+  ['a namespace with all fields', namespaceRestore({ etcdPrefix: '/a', target: 'Revision', revision: 5 })],
+  ['a list for a namespace', { type: 'ListChanges', listChanges: { kubernetesNamespace: 'web', etcdPrefix: '/a' } }],
   ['a list', { type: 'ListChanges', listChanges: { key: '/a' } }],
 ])('%s is taken, with its status', async (_, spec) => {
   await create(spec);
@@ -58,6 +64,12 @@ test.each<[string, RawSpec, string]>([
   ['an empty prefix', restoring({ prefix: '' }), messages.keysEmptyPrefix],
   ['no prefix', restoring({ prefix: undefined }), messages.keysChoice],
   ['a prefix and a key', restoring({ key: '/a' }), messages.keysChoice],
+  ['a prefix and a namespace', restoring({ kubernetesNamespace: 'web' }), messages.keysChoice],
+  ['a prefix without a target', restoring({ target: undefined, time: undefined }), messages.keysTarget],
+  ['etcdPrefix without a namespace', restoring({ etcdPrefix: '/a' }), messages.keysEtcdPrefix],
+  ['a namespace with a slash', namespaceRestore({ kubernetesNamespace: 'a/b' }), messages.keysNamespace],
+  ['a revision without a target', namespaceRestore({ revision: 5 }), messages.restoreTarget],
+  ['a list of nothing', { type: 'ListChanges', listChanges: {} }, messages.changesChoice],
   ['no moment', restoring({ time: undefined }), messages.restoreTarget],
   ['no cluster ID', { ...restoring(), clusterID: undefined }, messages.operationClusterID],
   ['keys for another type', { ...restoring(), type: 'Switch' }, messages.operationKeys],

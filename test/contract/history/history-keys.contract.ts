@@ -4,23 +4,16 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { SourceCluster } from '../../../src/agent/history/follow/source.ts';
-import { KeySelection } from '../../../src/agent/keys/key-range.ts';
 import type { RestoreKeysTask } from '../../../src/agent/protocol/keys-task.ts';
-import { HistoricalKeyStore } from '../../../src/agent/keys/historical-keys.ts';
-import { loadKeysAtTarget } from '../../../src/agent/keys/own-history.ts';
-import { KeyRestorer } from '../../../src/agent/keys/restore-keys.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { operatorUser } from '../../../src/etcd/auth.ts';
-import { bytesTag } from '../../../src/etcd/byte-writer.ts';
-import { fromHex } from '../../../src/etcd/endpoint.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
 import {
   changesOf,
   compareKeys,
   keysTask,
-  keysTools,
+  disturbed,
   withPreviewRevision,
   deletePrefix,
   valuesOf,
@@ -35,29 +28,6 @@ async function putMany(recording: Recording, prefix: string, count: number, valu
   let revision = 0n;
   for (let n = 0; n < count; n += 1) revision = await recording.put(`${prefix}${String(n).padStart(3, '0')}`, value);
   return revision;
-}
-
-/**
- * `meanwhile` runs between each read of the agent and its write. Only the transaction of a write begins with a
- * comparison.
- */
-async function disturbed(recording: Recording, task: RestoreKeysTask, meanwhile: () => Promise<unknown>) {
-  const tools = keysTools(recording);
-  const range = new KeySelection(task.keys);
-  using old = new HistoricalKeyStore(':memory:');
-  await loadKeysAtTarget(task, range, old, tools);
-  using line = await new SourceCluster({
-    ...task,
-    ...tools,
-    shunned: [],
-    clusterID: fromHex(task.cluster.id),
-  }).connect();
-  const send = line.sendRaw.bind(line);
-  line.sendRaw = async (method, message, limits) => {
-    if (method === 'KV/Txn' && message[0] === bytesTag(1)) await meanwhile();
-    return send(method, message, limits);
-  };
-  return await new KeyRestorer({ task, tools, range, old, connection: line }).run();
 }
 
 export function keysContract(minor: Minor): void {

@@ -2,7 +2,17 @@
 import { join } from 'node:path';
 import type { ListChangesTask, RestoreKeysTask } from '../../../src/agent/protocol/keys-task.ts';
 import { listKeyChanges } from '../../../src/agent/keys/list-changes.ts';
-import { runRestoreKeys, type RestoreKeysTools } from '../../../src/agent/keys/restore-keys.ts';
+import { SourceCluster } from '../../../src/agent/history/follow/source.ts';
+import { HistoricalKeyStore } from '../../../src/agent/keys/historical-keys.ts';
+import { bytesTag } from '../../../src/etcd/byte-writer.ts';
+import { fromHex } from '../../../src/etcd/endpoint.ts';
+import {
+  KeyRestorer,
+  loadSelectedKeys,
+  runRestoreKeys,
+  type RestoreKeysTools,
+} from '../../../src/agent/keys/restore-keys.ts';
+import type { KubernetesNamespace } from '../../../src/crd/helpers/kubernetes-keys.ts';
 import type { KeyChangesStatus, KeyRestoreOutcome } from '../../../src/crd/schema/keys.ts';
 import { base64, gateway } from './gateway.ts';
 import type { Recording } from './recording.ts';
@@ -34,6 +44,13 @@ export const keysTask = (recording: Recording, prefix: string, revision: bigint)
   folder: join(recording.env.folder, 'scratch'),
 });
 
+/** A RestoreKeys task for a Kubernetes namespace, with the default recovery target. The store has all writes so far. */
+export async function namespaceTask(recording: Recording, keys: KubernetesNamespace): Promise<RestoreKeysTask> {
+  await recording.waitUntilStored();
+  const { moment: _, ...task } = keysTask(recording, '', 0n);
+  return { ...task, keys };
+}
+
 /**
  * Runs a RestoreKeys task, as a preview unless it has a `previewRevision`, and returns its outcome. Throws if it fails.
  */
@@ -52,10 +69,32 @@ export const withPreviewRevision = async (recording: Recording, task: RestoreKey
   previewRevision: (await compareKeys(recording, task)).comparedRevision,
 });
 
+/**
+ * `meanwhile` runs between each read of the agent and its write. Only the transaction of a write begins with a
+ * comparison.
+ */
+export async function disturbed(recording: Recording, task: RestoreKeysTask, meanwhile: () => Promise<unknown>) {
+  const tools = keysTools(recording);
+  using old = new HistoricalKeyStore(':memory:');
+  const loaded = await loadSelectedKeys(task, old, tools);
+  using line = await new SourceCluster({
+    ...task,
+    ...tools,
+    shunned: [],
+    clusterID: fromHex(task.cluster.id),
+  }).connect();
+  const send = line.sendRaw.bind(line);
+  line.sendRaw = async (method, message, limits) => {
+    if (method === 'KV/Txn' && message[0] === bytesTag(1)) await meanwhile();
+    return send(method, message, limits);
+  };
+  return await new KeyRestorer({ task, tools, old, ...loaded, connection: line }).run();
+}
+
 /** Runs a ListChanges task once the continuous backup has all writes, and returns the key changes that it found. */
 export async function changesOf(recording: Recording, asked: Partial<ListChangesTask>): Promise<KeyChangesStatus> {
   await recording.waitUntilStored();
-  const task = { kind: 'ListChanges', ...historyTaskFields(recording), key: '', ...asked } as const;
+  const task = { kind: 'ListChanges', ...historyTaskFields(recording), ...asked } as const;
   const answer = await listKeyChanges(task, keysTools(recording));
   if (!answer.ok || answer.changes === undefined) throw new Error('no changes');
   return answer.changes;

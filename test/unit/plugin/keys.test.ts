@@ -2,11 +2,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { statusWithoutNames } from '../../../src/crd/helpers/key-names.ts';
 import type { EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts';
-import type { KeyChangesStatus } from '../../../src/crd/schema/keys.ts';
+import type { KeyChangesStatus, ListedChange } from '../../../src/crd/schema/keys.ts';
 import { historyCommand } from '../../../src/plugin/commands/history.ts';
 import { restoreCliCommand } from '../../../src/plugin/commands/restore.ts';
 import { usageCommand } from '../../../src/plugin/commands/usage.ts';
-import { changesScreen, outcomeScreen } from '../../../src/plugin/keys-screens.ts';
+import { changesScreen } from '../../../src/plugin/changes-screen.ts';
+import { foundNamespaceScreen, outcomeScreen } from '../../../src/plugin/keys-screens.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { keyChangesStatus, noKeys, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
 import { tenantsReport } from '../../support/builders/usage.ts';
@@ -112,7 +113,12 @@ test.each<[string, object, object]>([
 test.each<[string, Record<string, string | boolean>, string[]?]>([
   ['--prefix is empty', { ...usual, prefix: '' }],
   ['Add --at', { prefix: '/shop/' }],
-  ['Choose one: --prefix, or --key', { ...usual, key: '/shop/a' }],
+  ['Choose one: --prefix, --key', { ...usual, key: '/shop/a' }],
+  ['Choose one: --prefix, --key', { ...usual, 'kubernetes-namespace': 'web' }],
+  ['--etcd-prefix needs', { at: '60', 'in-place': true, yes: true, 'etcd-prefix': '/registry' }],
+  ['--etcd-prefix is empty', { 'kubernetes-namespace': 'web', 'etcd-prefix': '' }],
+  ['takes the name of a namespace', { 'kubernetes-namespace': '' }],
+  ['Leave out --at', { 'kubernetes-namespace': 'web', at: 'newest' }],
   ['Leave out NEW and --in-place', { ...usual, 'in-place': true }],
   ['Leave out NEW and --in-place', usual, ['shop', 'copy']],
   ['The history begins later', { ...usual, at: '2025-01-01T00:00:00Z' }],
@@ -131,6 +137,14 @@ test('history --key ends with the command that restores the key', async () => {
   expect(kubectl.texts.join('')).toMatch(
     /restore shop -n prod --decryption-secret=identity --key=\/shop\/a --at 60\n$/,
   );
+});
+
+test('--output has the changes of a key, and the preview with plain names', async () => {
+  const kubectl = new WithOperator({ ...done, preview: { ...noKeys, missing: { count: 1, names: ['"/shop/a b"'] } } });
+  await kubectl.run({ key: '/shop/a', output: 'json' }, historyCommand);
+  expect(JSON.parse(kubectl.texts.at(-1) ?? '')).toEqual(keyChangesStatus);
+  await kubectl.run({ ...usual, 'dry-run': true, output: 'json' });
+  expect(JSON.parse(kubectl.texts.at(-1) ?? '')).toMatchObject({ preview: { missing: { names: ['/shop/a b'] } } });
 });
 
 describe('docs/point-in-time-recovery.md shows the real screen', () => {
@@ -156,6 +170,67 @@ describe('docs/point-in-time-recovery.md shows the real screen', () => {
     const kubectl = new WithOperator({ ...done, preview });
     await kubectl.run({ prefix: '/shop/', at: '90416', 'dry-run': true });
     expectExample(page, 'kubectl etcdc restore shop --prefix /shop/ --at 90416 --dry-run', kubectl.texts.join(''));
+  });
+});
+
+describe('a Kubernetes namespace', () => {
+  const page = 'docs/connect.md';
+  const names = ['configmaps/web/settings', 'deployments/web/shop'].map((name) => `/registry/${name}`);
+  const { added: _, ...counts } = noKeys;
+  const kubernetesNamespace = { revision: 1997, creationTime: '2025-11-03T08:00:00Z' };
+  const preview = { ...counts, missing: { count: 41, names }, kubernetesNamespace };
+  const clock = { now: Date.parse('2026-01-31T10:30:00Z'), zone: () => 0 };
+
+  /** Changes with falling revisions from 2000 on, the newest first. */
+  const changes = (
+    ...kinds: readonly (NonNullable<ListedChange['kubernetesObject']> | 'Delete')[]
+  ): KeyChangesStatus => ({
+    from: '2026-01-28T09:30:00Z',
+    until: '2026-01-31T10:24:58Z',
+    items: kinds.map((kind, at) => ({
+      time: `2026-01-31T10:15:${30 - 5 * at}Z`,
+      revision: 2000 - at,
+      ...(kind === 'Delete' ? { type: kind } : { type: 'Put', size: 400, kubernetesObject: kind }),
+    })),
+  });
+  const command = (name: string) => `kubectl etcdc ${name} control-plane -n default`;
+  const deleted = changes('Delete', 'Terminating', 'Terminating');
+
+  test('is restored at the revision that its preview has found', async () => {
+    const kubectl = new WithOperator({ ...done, preview, restored: preview });
+    await kubectl.run({ 'kubernetes-namespace': 'web', 'etcd-prefix': '/registry', yes: true });
+    const asked = { kubernetesNamespace: 'web', etcdPrefix: '/registry' };
+    expect(kubectl.asked.map(({ restoreKeys }) => restoreKeys)).toEqual([
+      { ...asked, dryRun: true },
+      { ...asked, target: 'Revision', revision: 1997, previewRevision: 70 },
+    ]);
+    expect(kubectl.texts.at(-1)).toContain('start kube-controller-manager');
+  });
+
+  test('has the screens of the guide', () => {
+    const asked = { kubernetesNamespace: 'web' };
+    const history = changesScreen(deleted, { ...asked, command }, clock);
+    expectExample(page, 'kubectl etcdc history control-plane --kubernetes-namespace web', `…\n${history}`);
+    const screen = foundNamespaceScreen(preview, asked, clock) + outcomeScreen(preview, asked, 'preview');
+    expectExample(
+      page,
+      'kubectl etcdc restore control-plane --kubernetes-namespace web --dry-run',
+      `…\n${screen}Nothing was written.\n`,
+    );
+  });
+
+  test.each<[string, string, KeyChangesStatus]>([
+    ['deleted twice', '/a/namespaces/web', changes('Delete', 'Terminating', 'Active', 'Delete', 'Terminating')],
+    ['still Terminating', '/a/namespaces/web', changes('Terminating', 'Terminating', 'Active')],
+    ['encrypted', '/a/namespaces/web', changes('Delete', 'Encrypted', 'Encrypted')],
+    ['with older changes', '/a/namespaces/web', { ...deleted, hasOlder: true }],
+    ['only edited', '/a/namespaces/web', changes('Active', 'Active')],
+    ['of another program', '/a/namespaces/web', changes('Delete')],
+    ['a Pod', '/a/pods/web/shop', changes('Delete', 'Terminating', 'Terminating', 'Active')],
+    ['an encrypted Secret', '/a/secrets/web/shop', changes('Delete', 'Encrypted')],
+  ])('history --key advises for a key: %s', (_name, key, found) => {
+    const lines = changesScreen(found, { key, command: String }, clock).split('\n');
+    expect(lines.slice(found.items.length + 2).join('\n')).toMatchSnapshot();
   });
 });
 

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { KeySelection } from '../../../../src/agent/keys/key-range.ts';
+import { KeyRange } from '../../../../src/agent/keys/key-selection.ts';
 import { HistoricalKeyStore, type HistoricalKey } from '../../../../src/agent/keys/historical-keys.ts';
 import {
   printableKeyName,
@@ -50,8 +50,8 @@ describe('for any bytes', () => {
     'a range has the keys that begin with %j, or only that key',
     async (text) => {
       const bytes = Buffer.from(text);
-      const prefix = new KeySelection({ prefix: text });
-      const key = new KeySelection({ key: text });
+      const prefix = new KeyRange({ prefix: text });
+      const key = new KeyRange({ key: text });
       const property = fc.property(shortKey, (each) => {
         expect([prefix.has(each), key.has(each)]).toEqual([each.indexOf(bytes) === 0, each.equals(bytes)]);
       });

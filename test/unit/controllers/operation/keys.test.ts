@@ -55,6 +55,16 @@ test('a dry run never gets an agent that writes, and warns of a prefix without a
   expect((await asked.status())?.message).toMatchSnapshot();
 });
 
+test('the agent that writes a namespace gets the target of the preview, and nothing that an older one could run', async () => {
+  const keys = { kubernetesNamespace: 'web', etcdPrefix: '/registry' };
+  const asked = await ask({ clusterID: 'cafe', restoreKeys: keys });
+  await asked.pass();
+  expect(await asked.tasks()).toEqual([expect.not.objectContaining({ moment: expect.anything() })]);
+  await asked.agentEnds({ ok: true, outcome: { ...restoreKeysOutcome, kubernetesNamespace: { revision: 41 } } });
+  const moment = { target: 'Revision', revision: '41' };
+  expect(await asked.tasks()).toEqual([expect.objectContaining({ keys, moment, previewRevision: 70 })]);
+});
+
 test('a list needs no member, and no certificate', async () => {
   const asked = await ask({ type: 'ListChanges', listChanges: { key: '/shop/a', revision: 70 } });
   await asked.env.patchClusterStatus({ readyMembers: 0 });
@@ -112,14 +122,17 @@ describe('an agent that fails', () => {
     expect(await asked.agentEnds(failedAnswer('DecryptionFailed'))).toBe('Refused DecryptionFailed');
   });
 
-  test.each(['MomentNotCovered', 'SnapshotUnclear', 'DecryptionFailed'] as const)(
-    'with %s ends a preview',
-    async (why) => {
-      const asked = await restoring();
-      await asked.pass();
-      expect(await asked.agentEnds(failedAnswer(why))).toBe(`Refused ${why}`);
-    },
-  );
+  test.each([
+    'MomentNotCovered',
+    'SnapshotUnclear',
+    'DecryptionFailed',
+    'NamespaceExists',
+    'NamespaceUnclear',
+  ] as const)('with %s ends a preview', async (why) => {
+    const asked = await restoring();
+    await asked.pass();
+    expect(await asked.agentEnds(failedAnswer(why))).toBe(`Refused ${why}`);
+  });
 });
 
 test.each<[string, () => Promise<Asked>, object, string]>([
