@@ -7,6 +7,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { realEtcd, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { ManualHistory, restoreAsPod } from '../../support/environments/manual-history.ts';
+import { Recording } from '../../support/environments/recording.ts';
 
 let env: RealTestEnv;
 beforeAll(async () => {
@@ -64,4 +65,18 @@ test('a trial finds a wrong hash and a damaged segment that a restore of the new
   const segments = [...source.store.objects].filter(([name]) => name.includes('_history/') && name.endsWith('.zst'));
   segments[5]?.[1].fill(0, 5, 9);
   await expect(replay(3)).rejects.toMatchObject({ reason: 'SnapshotDamaged' });
+});
+
+test('a young recorder follows the hash of the empty database with one of the first writes', async () => {
+  await using recording = await Recording.open('3.6');
+  await recording.startMembers();
+  const pace = { lookMs: 50, firstHashMs: 0, hashMs: hourSeconds * 1000, lineMs: 50, listMs: 100, againMs: 50 };
+  recording.record({}, { pace });
+  await recording.takeBase();
+  const revision = await recording.put('first');
+  await recording.until(async () =>
+    expect((await recording.entries()).entries).toContainEqual(
+      expect.objectContaining({ hash: expect.objectContaining({ revision }) }),
+    ),
+  );
 });
