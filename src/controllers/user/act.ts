@@ -1,5 +1,6 @@
 // The writes of the EtcdUser controller: one Secret for each step. Only here does it hold keys and passwords.
 import { clusterOfUser } from '../../crd/helpers/access.ts';
+import { partOfValue } from '../../crd/helpers/part-of.ts';
 import { withRemovals, withTemplate } from '../../crd/helpers/secret-template.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
@@ -14,7 +15,7 @@ import type { GuardedWriter } from '../runtime/status.ts';
 import type { ObservedUserSecret } from './observed.ts';
 import { readTrustedIssuer, deriveUserPassword, type UserSources } from './offer.ts';
 import type { UserPlan, WriteSecretStep } from './plan.ts';
-import { partOfValue, userSecretLabels, userSecretNameOf, userSecretType } from './secret.ts';
+import { userSecretLabels, userSecretNameOf, userSecretType } from './secret.ts';
 
 export async function actOnUser(
   sources: UserSources,
@@ -79,11 +80,11 @@ function secretMetadata(
   user: EtcdUser,
   { found, replacements }: Pick<WriteSecretStep, 'found' | 'replacements'>,
 ): ObjectMeta {
-  const { name = '', uid = '' } = user.metadata ?? {};
+  const { namespace = '', name = '', uid = '' } = user.metadata ?? {};
   const others = (found?.owners ?? []).filter((owner) => owner.uid !== uid);
   const controller = !others.some((owner) => owner.controller === true);
   return {
-    labels: { ...userSecretLabels(user), [labels.partOf]: partOfValue(user) },
+    labels: { ...userSecretLabels(user), [labels.partOf]: partOfValue(clusterOfUser(user), namespace) },
     annotations: { [annotations.replacements]: String(replacements) },
     ownerReferences: [{ apiVersion: etcdUsers.apiVersion, kind: etcdUsers.kind, name, uid, controller }, ...others],
   };

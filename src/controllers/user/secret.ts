@@ -3,7 +3,6 @@ import { clusterOfUser, type UserAccess } from '../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { labels } from '../../crd/labels.ts';
 import { clientPort } from '../../etcd/arguments.ts';
-import { hash } from '../../values/hash.ts';
 
 /** The `type` of an EtcdUser's Secret, as servicebinding.io defines it. */
 export const userSecretType = 'servicebinding.io/etcd';
@@ -15,19 +14,6 @@ export const userSecretLabels = ({ metadata }: EtcdUser): Record<string, string>
   [labels.managedBy]: 'etcd-operator',
   [labels.user]: metadata?.name ?? '',
 });
-
-const maxLabelValueLength = 63;
-
-/**
- * The value of the label `partOf`. For a cluster in another namespace it is NAME.NAMESPACE, because this namespace can
- * have a cluster with the same name. If that is too long for a label, a hash replaces the namespace.
- */
-export function partOfValue(user: EtcdUser): string {
-  const { namespace, name } = clusterOfUser(user);
-  if (namespace === user.metadata?.namespace) return name;
-  const qualified = `${name}.${namespace}`;
-  return qualified.length <= maxLabelValueLength ? qualified : `${name}.${hash(namespace).slice(0, 12)}`;
-}
 
 /**
  * The entries of the Secret that are not confidential. The host is the client Service, which outlives each member. Its

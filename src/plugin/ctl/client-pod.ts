@@ -3,6 +3,7 @@
 // the command line, which the audit log records. Here, the kubelet hands it the Secret. Pure.
 import { randomBytes } from 'node:crypto';
 import { buildAgentPod } from '../../controllers/agent-pod/pod.ts';
+import { partOfValue } from '../../crd/helpers/part-of.ts';
 import { containerSecurityContextOf } from '../../crd/helpers/pod-security.ts';
 import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
@@ -47,7 +48,7 @@ export function clientPodOf(cluster: EtcdCluster, member: Pod, login: Connection
     metadata: {
       name: `${name}-ctl-${randomBytes(4).toString('hex')}`,
       // NetworkPolicies admit the agents that read and write keys by this name.
-      labels: { [labels.name]: 'etcd-keys' },
+      labels: { [labels.name]: 'etcd-keys', [labels.partOf]: partOfValue({ namespace, name }, login.namespace) },
       ownerReferences: login.namespace === namespace ? [owner] : [],
     },
     work: {

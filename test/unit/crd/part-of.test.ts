@@ -1,12 +1,10 @@
-// The label that finds the Secret of an EtcdUser by its cluster.
+// The label that finds an object by its cluster, also in the namespace of a tenant.
 import { expect, test } from '@jest/globals';
-import { partOfValue } from '../../../../src/controllers/user/secret.ts';
+import { partOfValue } from '../../../src/crd/helpers/part-of.ts';
 
-const valueFor = (cluster: { name: string; namespace?: string }): string =>
-  partOfValue({ metadata: { namespace: 'shop', name: 'api' }, spec: { cluster } });
+const valueFor = (cluster: { name: string; namespace: string }): string => partOfValue(cluster, 'shop');
 
 test('a cluster in another namespace is not taken for one with its name in this namespace', () => {
-  expect(valueFor({ name: 'etcd' })).toBe('etcd');
   expect(valueFor({ name: 'etcd', namespace: 'shop' })).toBe('etcd');
   expect(valueFor({ name: 'etcd', namespace: 'platform' })).toBe('etcd.platform');
 });
