@@ -1117,6 +1117,8 @@ test/unit/plugin/ctl.test.ts:
   - ctl saves no snapshot into a Pod that it then deletes
 test/unit/plugin/users.test.ts:
   - connect names the credentials of the operator only on request
+test/unit/plugin/conventions.test.ts:
+  - with --dry-run, a command creates nothing
 test/unit/plugin/confirmation.test.ts:
   - the plugin asks on a terminal, also if its output is redirected
 test/unit/plugin/recovery-target.test.ts:

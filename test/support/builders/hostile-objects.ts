@@ -86,6 +86,7 @@ const hostileKeysOutcome = { ...restoreKeysOutcome, missing: { count: 1, names: 
 /** The status of a succeeded EtcdOperation, with the hostile test string in each kind of result. */
 const finishedOperation = {
   result: 'Succeeded',
+  ...texts,
   preview: hostileKeysOutcome,
   restored: hostileKeysOutcome,
   changes: { ...keyChangesStatus, items: keyChangesStatus.items.map((item) => ({ ...item, lease: hostileText })) },

@@ -1,37 +1,18 @@
 // All commands, on objects in which each free text has an option, a shell command, escape sequences and a line of its
 // own.
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { dumpOf } from '../../../src/explain/dump.ts';
-import { explain } from '../../../src/explain/explain.ts';
+import { describe, expect, test } from '@jest/globals';
 import type { Invocation } from '../../../src/plugin/command.ts';
 import { commands } from '../../../src/plugin/commands.ts';
 import { CliError } from '../../../src/plugin/kubectl.ts';
-import { observed } from '../../support/builders/observed.ts';
+import { serveHostileDebugPages } from '../../support/builders/hostile-debug-pages.ts';
 import { hostileText, HostileKubectl } from '../../support/builders/hostile-objects.ts';
 import { recordShellCalls, commandsIn, controlCharacter } from '../../support/builders/untrusted-text.ts';
 
-const dump = dumpOf({
-  ...observed(),
-  // A dump can have any text as the reason.
-  refusals: JSON.parse(JSON.stringify({ plan: { reason: hostileText, message: hostileText } })),
-  taken: [{ object: hostileText, owner: hostileText }],
-});
-
-/** The debug pages. The cluster `prod/redirect` sends the plugin to another path. */
-const requested: string[] = [];
-const operator = createServer(({ url = '' }, answer) => {
-  requested.push(url);
-  if (url.endsWith('/redirect')) answer.writeHead(302, { location: '/elsewhere' }).end();
-  else answer.end(url.startsWith('/explain') ? explain(dump) : JSON.stringify(dump));
-});
-beforeAll(() => once(operator.listen(0, '127.0.0.1'), 'listening'));
-afterAll(() => void operator.close());
+const operator = serveHostileDebugPages();
 
 async function run(line: string, options: Invocation['options'] = {}, more: Partial<HostileKubectl['settings']> = {}) {
   const [name = '', ...words] = line.split(' ');
-  const kubectl = new HostileKubectl({ port: Number(Object(operator.address()).port), ...more });
+  const kubectl = new HostileKubectl({ port: operator.port(), ...more });
   const texts: string[] = [];
   const say = (text: string) => void texts.push(text);
   try {
@@ -131,7 +112,7 @@ describe('the holder of a Lease', () => {
 
   test('cannot redirect the plugin with its Pod', async () => {
     await run('explain redirect');
-    expect(requested.slice(-1)).toEqual(['/explain?brief&cluster=prod/redirect']);
+    expect(operator.requested.slice(-1)).toEqual(['/explain?brief&cluster=prod/redirect']);
   });
 });
 
