@@ -2,6 +2,7 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { grantsConfigMapName, readGrants, type Grant } from '../../crd/helpers/grants.ts';
+import { etcdClusters, etcdUsers } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import { joinKey } from '../../values/object-key.ts';
@@ -15,7 +16,6 @@ import {
 } from '../access-screen.ts';
 import {
   clusterDisplayKey,
-  clusterResource,
   describeNamespace,
   getNamedCluster,
   namespaceFlagOf,
@@ -24,7 +24,9 @@ import {
   type Command,
 } from '../command.ts';
 import { CliError, type Kubectl } from '../kubectl.ts';
+import { listObjects, tryListObjects } from '../list.ts';
 import { printsData, show } from '../output.ts';
+import { allNamespacesOption } from '../read-clusters.ts';
 
 export const usersCommand: Command = {
   kind: 'reads',
@@ -36,7 +38,7 @@ export const usersCommand: Command = {
     { does: 'Export the users of all clusters', line: 'users -A -o json' },
   ],
   argCount: [0, 1],
-  options: { 'all-namespaces': { type: 'boolean', short: 'A', does: 'the clusters of all namespaces' } },
+  options: allNamespacesOption,
   async run(call) {
     const isEverywhere = call.options['all-namespaces'] === true;
     if (isEverywhere && call.args.length > 0) throw new CliError('Choose one: the name of a cluster, or -A.');
@@ -61,14 +63,13 @@ export const usersCommand: Command = {
 /** The clusters that the command line asks for. In one namespace, none if the user cannot list them. */
 async function clustersOf(call: Invocation, isEverywhere: boolean): Promise<readonly EtcdCluster[]> {
   if (call.args.length > 0) return [await getNamedCluster(call)];
-  if (!isEverywhere) return (await listIfAllowed<EtcdCluster>(call.kubectl, [clusterResource])) ?? [];
-  return (await call.kubectl.json<{ items: EtcdCluster[] }>(['get', clusterResource, '--all-namespaces'])).items;
+  if (isEverywhere) return listObjects(call.kubectl, etcdClusters, { allNamespaces: true });
+  return (await tryListObjects(call.kubectl, etcdClusters, {})) ?? [];
 }
 
 /** Shows the EtcdUsers, for a reader who sees no cluster. */
 async function showOwnUsers(call: Invocation, isEverywhere: boolean): Promise<void> {
-  const get = ['get', userResource, ...(isEverywhere ? ['--all-namespaces'] : [])];
-  const { items } = await call.kubectl.json<{ items: readonly EtcdUser[] }>(get);
+  const items = await listObjects(call.kubectl, etcdUsers, { allNamespaces: isEverywhere });
   if (items.length > 0 || printsData(call))
     return show(call, { items: ownUsersData(items) }, () => ownUsersScreen(items));
   const place = isEverywhere ? 'any namespace' : await describeNamespace(call);
@@ -85,7 +86,7 @@ type ListedUsers = Omit<VisibleUsers, 'grants'>;
 
 /** The EtcdUsers of all namespaces. If the reader cannot list those, the ones in the namespace of `near`. */
 async function listUsers(kubectl: Kubectl, near: EtcdCluster | undefined): Promise<ListedUsers> {
-  const everywhere = await listIfAllowed<EtcdUser>(kubectl, [userResource, '--all-namespaces']);
+  const everywhere = await tryListObjects(kubectl, etcdUsers, { allNamespaces: true });
   if (everywhere !== undefined) return { users: everywhere, scope: 'everywhere' };
   const here = near && (await listIfAllowed<EtcdUser>(kubectl, [userResource, namespaceFlagOf(near)]));
   return { users: here ?? [], scope: here === undefined ? 'nowhere' : 'here' };
