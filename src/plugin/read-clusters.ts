@@ -2,12 +2,12 @@
 import { etcdClusters } from '../crd/kinds.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { parseTimeMs } from '../values/time.ts';
-import { getNamedCluster, type Invocation } from './command.ts';
+import { describeNamespace, getNamedCluster, type Invocation } from './command.ts';
 import type { OperatorContext } from './freshness.ts';
 import { CliError } from './kubectl.ts';
 import { listObjects, type ListScope } from './list.ts';
 import { readOperatorHeartbeats } from './operator.ts';
-import { show } from './output.ts';
+import { printsData, show } from './output.ts';
 
 export const allNamespacesOption = {
   'all-namespaces': { type: 'boolean', short: 'A', does: 'the clusters of all namespaces' },
@@ -44,14 +44,13 @@ const hasNewPlan = ({ status }: EtcdCluster, now: number): boolean =>
  * Shows one item for each cluster. The data is a list unless the command line has a name, so that its form does not
  * depend on the number of clusters.
  */
-export function showClusters(call: Invocation, items: readonly object[], screen: () => string): void {
+export async function showClusters(call: Invocation, items: readonly object[], screen: () => string): Promise<void> {
   const [first] = items;
-  show(call, call.args.length > 0 && first !== undefined ? first : { items }, () => {
-    if (first !== undefined) return screen();
-    throw new CliError(
-      scopeOf(call).allNamespaces === true
-        ? 'There is no EtcdCluster in any namespace.'
-        : 'There is no EtcdCluster here. To list the clusters of all namespaces, add -A. For EtcdUsers, run `kubectl etcdc users`.',
-    );
-  });
+  if (first !== undefined || printsData(call))
+    return show(call, call.args.length > 0 && first !== undefined ? first : { items }, screen);
+  throw new CliError(
+    scopeOf(call).allNamespaces === true
+      ? 'There is no EtcdCluster in any namespace.'
+      : `There is no EtcdCluster in ${await describeNamespace(call)}. To list the clusters of all namespaces, add -A. For EtcdUsers, run \`kubectl etcdc users\`.`,
+  );
 }

@@ -31,7 +31,7 @@ export const auditCommand: Command = {
     );
     const terminal = { paint, width: process.stdout.columns };
     const [only, other] = audits;
-    showClusters(call, audits, () =>
+    await showClusters(call, audits, () =>
       only === undefined || other !== undefined ? auditOverview(audits, terminal) : auditScreen(only, terminal),
     );
   },
