@@ -27,6 +27,7 @@ import {
   describeImpactOfSilence,
   slowMemberAdvice,
   waitForSlowMembers,
+  waitForTimeouts,
 } from '../shared/slow-members.ts';
 import { stallOnTLSFailure } from '../tls/tls.ts';
 import { explainCrashes, isCurable } from './crashes.ts';
@@ -72,6 +73,7 @@ const causes: readonly (readonly [QuorumOutage['state'], (o: Observed, count: Qu
   ['passing', waitForStartingMembers],
   ['lost', (o, { voters }) => (isLeaderless(o) ? stallOnNoLeader(o, voters) : undefined)],
   ['passing', waitForElection],
+  ['passing', (o, { voters, needed }) => waitForTimeouts(o, voters, needed)],
 ];
 
 /** The state and the cause of an outage. Undefined while a quorum answers, and before the cluster has an ID. */

@@ -27,6 +27,22 @@ export function waitForSlowMembers(o: Observed, voters: readonly ObservedMember[
   });
 }
 
+/**
+ * Reports a wait with the reason MembersSlow if a slow voter knows a leader, and the others of a quorum only time out
+ * while their Pods are ready. An operator that is short of CPU sees that. Without a quorum, the leader would be gone
+ * within seconds.
+ */
+export function waitForTimeouts(o: Observed, voters: readonly ObservedMember[], needed: number): Held | undefined {
+  const led = voters.filter((m) => isSlow(m) && reachableAnswerOf(m)?.leader !== undefined);
+  const silent = voters.filter((m) => {
+    const { server, health } = diagnose(o, m);
+    return server.state === 'ready' && (health.state === 'unreachable' || health.state === 'slow');
+  });
+  if (led.length === 0 || led.length + silent.length < needed || voters.some(awaitsLeader)) return undefined;
+  const message = `No quorum answers the operator in time. Writes can still work, because a leader is known to ${formatMemberNames(led)}.`;
+  return wait('MembersSlow', message, { action: slowMemberAdvice(o, led), lacks: ['quorum'] });
+}
+
 export const slowMemberAdvice = (o: Observed, [first]: readonly ObservedMember[]): string =>
   `If this lasts, check CPU, memory and disk, and read the log: ${kubectl(o, `logs ${first?.name ?? ''}`)}.`;
 

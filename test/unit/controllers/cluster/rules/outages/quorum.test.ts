@@ -258,6 +258,25 @@ testRuleTable(quorumRule, {
     expected: { kind: 'wait', reason: 'WaitingForLeader', holds: rulesNeedingQuorum },
     commands: ['kubectl -n prod get networkpolicies'],
   },
+  'timeouts alone are no loss of quorum while a member knows a leader': {
+    given: observed(
+      members(member('a', voter(), unreachable()), member('b', voter(), slowRead), member('c', voter(), unreachable())),
+      withoutQuorum,
+    ),
+    expected: { kind: 'wait', reason: 'MembersSlow', holds: rulesNeedingQuorum },
+    commands: ['kubectl -n prod logs shop-bbbbb'],
+  },
+  'a member without a leader confirms that the silent ones are down': {
+    given: observed(
+      members(
+        member('a', voter(), unreachable()),
+        member('b', voter(), running({ linearizable: false, slow: true, leader: undefined })),
+        member('c', voter(), unreachable()),
+      ),
+      withoutQuorum,
+    ),
+    expected: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
+  },
   'an only member has no peers that could be blocked': {
     given: observed(members(member('a', voter(), running({ linearizable: false }))), withoutQuorum),
     expected: { kind: 'wait', reason: 'WaitingForLeader', holds: rulesNeedingQuorum },
