@@ -10,13 +10,14 @@ import { at, TestOperator, type TestEnv } from '../../../support/loop/loop.ts';
 import { requestSwitch, readyStandbyTestEnv } from '../../../support/loop/ready-standby.ts';
 import { expectExample } from '../../../support/documents/examples.ts';
 import { expectGolden } from '../../../support/golden-files.ts';
+import { workingOperator } from '../../../support/builders/heartbeats.ts';
 import { statefulSet } from '../../../support/builders/switching.ts';
 
 /** Without the members, whose names are random. */
 async function shown(env: TestEnv): Promise<string> {
   const cluster = await env.cluster();
   const { members = [], ...status } = await statusIn(env);
-  const text = statusScreen({ ...cluster, status }, { now: env.now });
+  const text = statusScreen({ ...cluster, status }, { now: env.now, operator: workingOperator(env.now) });
   return members.reduce((all, { name }) => all.replaceAll(name, 'shop-xxxxx'), text);
 }
 
