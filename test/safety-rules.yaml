@@ -485,6 +485,16 @@ test/unit/controllers/cluster/rules/membership/departures-serving.test.ts:
   - zones stay evenly filled
   - who was chosen to go is chosen again
   - no member is replaced for its version while another must leave
+  - a voter stops before its removal only if the check before a stop allows it
+  - a voter on a cordoned node does not stop before its removal
+test/unit/controllers/cluster/loop/membership/stop-before-removal.test.ts:
+  - a member in memory does not stop before its removal
+  - a voter does not stop before its removal if Kubernetes would refuse its next Pod
+  - a stopped voter restarts if its removal is refused or late
+  - a stopped voter restarts if the quorum is lost, or the size grows again
+  - a pause restarts a voter that was stopped for its removal
+  - a voter stops only once for its removal
+  - the stop of a voter does not change the retention of its PVC
 test/unit/controllers/cluster/rules/membership/departures.test.ts:
   - a lost voter that may run is not removed while the others are no quorum without it
   - a voter that the spec keeps from running is not dead

@@ -62,6 +62,7 @@ export const annotations = {
   raftSnapshot: `${group}/raft-snapshot`,
   memberRole: `${group}/member-role`,
   removed: `${group}/removed`,
+  stopped: `${group}/stopped`,
   defragmented: `${group}/defragmented`,
   degraded: `${group}/degraded`,
   data: `${group}/data`,

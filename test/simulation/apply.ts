@@ -207,6 +207,7 @@ const memberStepEffects: {
   DryRun: () => ({}),
   DryRunEviction: () => ({}),
   EvictPod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
+  StopVoter: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
   ChangeImage: ({ image }, m, w) =>
     m.pod === 'none'
       ? {}
@@ -297,6 +298,7 @@ const newPod = (w: SimState, m: SimMember, role: SimMember['role']): Changes => 
   stopping: false,
   touched: false,
   serves: 'no',
+  latch: { ...m.latch, stopped: m.latch.stopped && 'over' },
   ...faultAfterRestart(w, m),
 });
 
@@ -383,6 +385,7 @@ function applyLatch({ latch, keep }: Extract<Step, { kind: 'Latch' }>, m: SimMem
     id: latch.memberID === undefined ? m.latch.id : Number(latch.memberID.slice(1)),
     started: m.latch.started || latch.started !== undefined,
     removed: keep === true ? undefined : (latch.removed ?? m.latch.removed),
+    stopped: latch.stopped === undefined ? m.latch.stopped : 'recent',
     data,
     memberRole,
     deletionChecked,

@@ -75,13 +75,18 @@ export function* volumeLosses(w: SimState): Generator<SimState> {
     if (isListed(m) && isRunning(m)) yield { ...w, members: w.members.with(index, { ...m, ...withoutVolume }) };
 }
 
-/** Somebody removes a voter from the membership. */
+/** Somebody removes a voter from the membership. If its removal is noted, that only completes the operator's. */
 export function* manualRemovals(w: SimState): Generator<SimState> {
   const kinds = new Set<string>();
   for (const [index, m] of w.members.entries()) {
     const kind = `${memberKey(m)} ${String(m.name === w.leader)}`;
     if (kinds.has(kind) || !isListed(m)) continue;
     kinds.add(kind);
-    yield { ...w, members: w.members.with(index, { ...m, listed: 'no', joined: false, byHand: true }) };
+    const byHand = m.latch.removed === undefined;
+    yield { ...w, members: w.members.with(index, { ...m, listed: 'no', joined: false, byHand }) };
   }
+}
+
+export function* pauses(w: SimState): Generator<SimState> {
+  if (!w.paused) yield { ...w, paused: true };
 }

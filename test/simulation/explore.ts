@@ -14,7 +14,7 @@ import { latchedClusterID } from '../../src/controllers/cluster/assess/identity.
 import { quorumLossStatusOf } from '../../src/controllers/cluster/rules/outages/quorum-loss.report.ts';
 import { downgradeStatusOf } from '../../src/controllers/cluster/rules/rollout/downgrade.rule.ts';
 import { applyStep } from './apply.ts';
-import { stopViolations } from './invariants-stops.ts';
+import { isRecentlyStopped, stopViolations, withExpiredStops } from './invariants-stops.ts';
 import { stepViolations } from './invariants.ts';
 import { endStateViolations } from './invariants-end.ts';
 import { maxAttempts, placementPlanViolations, placementWaitViolations } from './invariants-placement.ts';
@@ -242,6 +242,7 @@ const progressOf = (behind: boolean) => (behind ? ('behind' as const) : ('caught
  * nothing.
  */
 function advanceTime(before: SimState): SimState | undefined {
+  if (before.members.some(isRecentlyStopped)) return withExpiredStops(before);
   const w = afterLongTime(before);
   const words = Object.entries(w.memory.since);
   if (words.every(([, time]) => time === 'long')) return w === before ? undefined : w;

@@ -46,11 +46,15 @@ export function endStateViolations(w: SimState, o: Observed, plan: Plan): string
     ...(plan.message.length < 10 ? ['has no words'] : []),
     ...replacementViolations(w, plan.kind === 'settled'),
     ...quorumLossViolations(w),
+    ...(w.paused && w.size > 0 && w.members.some(staysStopped) ? ['a pause keeps a stopped voter down'] : []),
   ];
   if (blocksEverything(plan)) return words;
   const found = Object.entries(endInvariantsFor(w, plan)).flatMap(([sentence, is]) => (is(w) ? [sentence] : []));
   return [...words, ...found, ...starvedRepairs(o, plan)];
 }
+
+const staysStopped = (m: SimMember): boolean =>
+  m.listed === 'voter' && m.latch.stopped !== undefined && m.claim === 'bound' && m.pod === 'none';
 
 /** Whether a person has to act before any rule may. */
 const blocksEverything = (plan: Plan): boolean =>

@@ -14,6 +14,7 @@ import {
   removalDataInvariants,
 } from './invariants-data.ts';
 import { placementInvariants } from './invariants-placement.ts';
+import { isRecentlyStopped, removalStopInvariants } from './invariants-stops.ts';
 import { hasOnlySnapshotData, ticketInvariants } from './invariants-tickets.ts';
 import {
   cancelDowngradeInvariants,
@@ -369,6 +370,7 @@ const invariantsByStep: Readonly<Partial<Record<StepKind, StepInvariants>>> = {
       isRestart(c) && healthyVoters(c.before).includes(c.m) && !(isCorrection(c) && !answersOperator(c.m)),
   },
   EvictPod: { ...podDeletionInvariants, 'evicts a member that gets new clients': getsClientsBesideOthers },
+  StopVoter: { ...removalStopInvariants, 'stops a member that gets new clients': getsClientsBesideOthers },
   ChangeImage: imageChangeInvariants,
   DeleteClaim: claimDeletionInvariants,
   DeleteTicket: { 'takes the ticket of a member that is listed': ({ m }) => isListed(m) },
@@ -422,6 +424,11 @@ export function stepViolations(before: SimState, step: Step): string[] {
   const ofPlacement = before.placement && placementInvariants[step.kind];
   const all = Object.entries({ ...usual, ...detachedMemberInvariants[step.kind], ...ofPlacement });
   const found = all.flatMap(([sentence, is]) => (is(c) ? [sentence] : []));
-  const endsWithdrawal = step.kind === 'SetInQuorum' && step.inQuorum && m.stopping;
-  return before.paused && !endsWithdrawal ? ['acts though it is paused', ...found] : found;
+  return before.paused && !undoesOwnStep(step, m) ? ['acts though it is paused', ...found] : found;
 }
+
+/** Whether the step ends a withdrawal, or a stop before a removal. */
+const undoesOwnStep = (step: Step, m: SimMember): boolean =>
+  step.kind === 'SetInQuorum'
+    ? step.inQuorum && m.stopping
+    : ['WriteTicket', 'CreatePod'].includes(step.kind) && isRecentlyStopped(m);

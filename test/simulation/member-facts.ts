@@ -65,6 +65,7 @@ function latchOf({ name, claim, latch, noted, proof, tls, uncompared }: SimMembe
     clusterID: latch.id > 0 ? clusterID : undefined,
     started: latch.started ? '2023-11-14T22:13:20Z' : undefined,
     removed: latch.removed,
+    stopped: latch.stopped && { podUID: `pod ${name}`, at: latch.stopped === 'recent' ? now : 0 },
     data: latch.data,
     memberRole: latch.memberRole,
     deletionChecked: latch.deletionChecked,

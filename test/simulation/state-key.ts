@@ -55,7 +55,7 @@ const ownKeys = new WeakMap<SimMember, string>();
 export function memberKey(m: SimMember): string {
   const known = ownKeys.get(m);
   if (known !== undefined) return known;
-  const { placed, id, started, removed, data, memberRole, deletionChecked, restored, lastEntry } = m.latch;
+  const { placed, id, started, removed, stopped, data, memberRole, deletionChecked, restored, lastEntry } = m.latch;
   const flags = [
     m.unchecked,
     m.uncompared,
@@ -78,6 +78,7 @@ export function memberKey(m: SimMember): string {
     m.added,
     id,
     removed,
+    removed && stopped,
     data,
     memberRole,
     deletionChecked,

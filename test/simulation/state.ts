@@ -235,6 +235,8 @@ export interface SimLatch {
   readonly id: number;
   readonly started: boolean;
   readonly removed: RemovalReason | undefined;
+  /** The note of a stop before the removal: of this Pod and `recent`, or else `over`. */
+  readonly stopped: 'recent' | 'over' | undefined;
   readonly data: Latch['data'];
   readonly memberRole: Latch['memberRole'];
   readonly deletionChecked: Latch['deletionChecked'];
@@ -255,6 +257,7 @@ export const noLatch: SimLatch = {
   id: 0,
   started: false,
   removed: undefined,
+  stopped: undefined,
   data: undefined,
   memberRole: undefined,
   deletionChecked: undefined,

@@ -103,6 +103,7 @@ export const workReasons = {
   SwitchingAuthentication: work('The operator turns authentication in etcd on or off.'),
   CreatingSnapshot: work('Before the version changes, the operator takes a snapshot.'),
   Hibernating: work('The size is 0: the operator deletes the Pods and keeps the PVCs.'),
+  StoppingVoter: work('A voter stops before its removal, so that the calls of its clients do not fail.'),
   RemovingVoter: work('The operator removes a voter that is lost, was replaced, or is not needed.'),
   ReconnectingMember: work(
     'Two members take each other for disconnected. The operator restarts one, so that etcd adds and removes members again.',

@@ -66,6 +66,22 @@ export const departureMutants: readonly Mutant[] = [
     found: 'deletes the Pod of a voter that runs',
   },
   {
+    breaks: 'a voter stops before its removal only if it can restart on its data',
+    by: distortFor(
+      'departures',
+      distortSpec(() => ({ size: 1 })),
+      noClaimIsDeleted,
+    ),
+    in: 'one',
+    found: 'stops a voter for its removal that could not restart',
+  },
+  {
+    breaks: 'the stop before a removal is noted first',
+    by: dropSteps('departures', 'Latch'),
+    in: 'one',
+    found: 'stops a voter for its removal again, or without a note',
+  },
+  {
     breaks: 'quorum survives a removal',
     by: actInsteadOfWaiting('departures', 'WaitingForVoters', removeHealthy),
     in: 'shrinking',

@@ -135,7 +135,13 @@ function expectedReport(truth: ActualState, status: EtcdClusterStatus): Reported
   return {
     available,
     failuresTolerated,
-    degraded: [stopsWrites(status), isRefused, serving < ours, voters === 2, isStuck].includes(true),
+    degraded: [
+      stopsWrites(status),
+      isRefused,
+      serving + stoppedOnPurpose(status) < ours,
+      voters === 2,
+      isStuck,
+    ].includes(true),
   };
 }
 
@@ -153,6 +159,10 @@ const stopsWrites = ({ alarms = [] }: EtcdClusterStatus): boolean =>
 /** Whether the operator cannot know if the cluster is available, because it reaches no serving member. */
 const isUnknowable = ({ hasQuorum, serving }: ActualState, why: string): boolean =>
   serving === 0 && (hasQuorum || why === 'Unreachable');
+
+/** At most one voter is down for its removal. The fakes know no intent, so the status decides that. */
+const stoppedOnPurpose = ({ members = [] }: EtcdClusterStatus): number =>
+  Number(members.some(({ message }) => message === 'it is stopped for its removal'));
 
 /** The fakes do not know for how long a learner has made no progress, so the status decides that. */
 const reportsNoProgress = (status: EtcdClusterStatus): boolean =>

@@ -33,6 +33,13 @@ export const requestSituations: readonly Situation[] = [
     until: 'PromotingLearner',
     passes: true,
   },
+  {
+    title: 'five become three, a member stops',
+    spec: { size: 5 },
+    happens: resize(3),
+    until: 'StoppingVoter',
+    passes: true,
+  },
   { title: 'five become three', spec: { size: 5 }, happens: resize(3), until: 'RemovingVoter', passes: true },
   {
     title: 'three become one, the leader leaves',

@@ -93,7 +93,18 @@ export interface Latch {
    * list.
    */
   readonly removed?: RemovalReason;
+  /** Written with `removed`, before the operator evicts the Pod of a voter that it is going to remove. */
+  readonly stopped?: StopNote;
 }
+
+/** `at`: milliseconds since the epoch. */
+export interface StopNote {
+  readonly podUID: string;
+  readonly at: number;
+}
+
+const isStopNote = (value: unknown): value is StopNote =>
+  isRecord(value) && typeof value['podUID'] === 'string' && Number.isFinite(value['at']);
 
 /**
  * Whether etcd has found a file damaged: at one start (`suspected`), or at two (`confirmed`). `none`: etcd has started
@@ -260,6 +271,7 @@ const noteFormats: { readonly [K in keyof Notes]: NoteFormat<Notes[K]> } = {
     format: (note) => JSON.stringify(note ?? {}),
   },
   removed: oneOf(...removalReasons),
+  stopped: json(isStopNote),
   standby: oneOf('Follows', 'TakenOver'),
 };
 

@@ -10,6 +10,7 @@ import { lacksEndpoint } from '../assess/diagnosis/clients.ts';
 import { isRecovering, isBeforeBootstrap } from '../assess/identity.ts';
 import { isAlarmRaised } from '../assess/integrity/alarms.ts';
 import { healthyVoters, isHealthy, presumedVoters, voterCount } from '../assess/members.ts';
+import { isStoppedForRemoval } from '../assess/membership/removal-stop.ts';
 import { hasRoutedMember, lastinglyUnreadyVoters } from '../assess/serving.ts';
 import { isClusterBeingDeleted, isHibernated, wantedSize } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -104,7 +105,7 @@ export function withWritesStopped(o: Observed, conditions: readonly Condition[])
 
 /** The condition Degraded. It only names unhealthy members: `status.members` says what is wrong with each. */
 export function degradedCondition(o: Observed, plan: Plan, failure: ReportedFailure | undefined): ConditionState {
-  const sick = presumedVoters(o).filter((m) => !isHealthy(m) && !isAnnouncingVoter(o, m));
+  const sick = presumedVoters(o).filter((m) => !isHealthy(m) && !isAnnouncingVoter(o, m) && !isStoppedForRemoval(o, m));
   const unhealthy = sick.length === 0 ? [] : [`Not healthy: ${formatAllNames(sick)}.`];
   if (failure?.degrades === true)
     return conditionOf('True', failure.reason, [retryingMessage(failure.message), ...unhealthy].join(' '));
@@ -134,6 +135,8 @@ function healthyVotersCondition(o: Observed): ConditionState {
   if (slow !== undefined) return { status: 'True', reason: slow.reason, message: slow.message };
   if (voterCount(o) === 2)
     return conditionOf('True', 'TwoVoters', 'Writes stop if any voter fails: the cluster has only two.');
+  if (o.members.some((m) => isStoppedForRemoval(o, m)))
+    return conditionOf('False', 'StoppingVoter', 'No voter has failed, but one is stopped for its removal.');
   return o.members.some((m) => isAnnouncingVoter(o, m))
     ? conditionOf('False', 'WaitingForMembers', 'No voter has failed, but a new one serves no clients yet.')
     : conditionOf('False', 'AllHealthy', allHealthyMessage(o));

@@ -14,6 +14,7 @@ import { detailedMemberProblem } from '../assess/diagnosis/messages.ts';
 import { hasStarted, isFormerMember } from '../assess/identity.ts';
 import { reachableAnswerOf, isHealthy, leaderOf, presumedVoters } from '../assess/members.ts';
 import { placeOf } from '../assess/membership/placement.ts';
+import { isStoppedForRemoval } from '../assess/membership/removal-stop.ts';
 import { describeFailingSidecar } from '../assess/sidecars.ts';
 import { throttledSize } from '../assess/storage/space.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -93,6 +94,7 @@ function holdbackOf(clients: Clients): string | undefined {
 }
 
 function unhealthyMessage(o: Observed, m: ObservedMember, role: MemberRole): string {
+  if (isStoppedForRemoval(o, m)) return 'it is stopped for its removal';
   if (role !== 'removed') return detailedMemberProblem(o, m);
   const removed = 'it has left the cluster';
   return m.pod?.deleting === true ? `${removed}; ${detailedMemberProblem(o, m)}` : removed;

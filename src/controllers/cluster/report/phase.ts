@@ -8,6 +8,7 @@ import { isAnnouncingVoter } from '../assess/announcement.ts';
 import { diagnose } from '../assess/diagnosis/diagnose.ts';
 import { hasStarted, isFormerMember, isRecovering, latchedClusterID } from '../assess/identity.ts';
 import { isLearner, presumedVoters } from '../assess/members.ts';
+import { isStoppedForRemoval } from '../assess/membership/removal-stop.ts';
 import { hasRoutedMember, hasUnreadyVoter, lastinglyUnreadyVoters } from '../assess/serving.ts';
 import { newMembers } from '../assess/new-members.ts';
 import { isOutdated, isPostponed, membersToUpdate } from '../assess/outdated.ts';
@@ -52,6 +53,7 @@ const phasePredicates: PhasePredicates = {
       (m) =>
         !['healthy', 'defragmenting'].includes(diagnose(o, m).health.state) &&
         !isAnnouncingVoter(o, m) &&
+        !isStoppedForRemoval(o, m) &&
         m.name !== rolloutStatus(o)?.member,
     ),
   Updating: (o, plan) =>

@@ -43,6 +43,8 @@ export type PodStep =
   | { readonly kind: 'DeletePod'; readonly member: string; readonly uid: string }
   /** For a member that works: the PodDisruptionBudget decides. */
   | { readonly kind: 'EvictPod'; readonly member: string; readonly uid: string }
+  /** Evicts the Pod of a voter before its removal, unless Kubernetes would refuse `pod`, with which it comes back. */
+  | { readonly kind: 'StopVoter'; readonly member: string; readonly uid: string; readonly pod: Pod }
   /** Fails if Kubernetes would refuse the eviction. */
   | { readonly kind: 'DryRunEviction'; readonly member: string; readonly uid: string }
   /** Adopts a Pod that was prepared, or that an earlier cluster with the same name has left. */
@@ -83,6 +85,16 @@ export const podSteps: StepDefinitions<PodStep> = {
   EvictPod: {
     execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid),
     describe: ({ uid }) => `evicts the Pod with UID ${uid}, if the disruption budget allows it`,
+  },
+  StopVoter: {
+    execute: ({ kube }, o, { member, uid, pod }) =>
+      kube
+        .create(podKind, pod, { dryRun: true })
+        .catch(ignoreConflictWithOldPod)
+        .then(() => kube.evict(namespacedName(o, member), uid)),
+    describe: ({ uid }) => `evicts the Pod with UID ${uid}, if a dry run shows that the member can get a new one`,
+    // Voters are removed while they run.
+    fallbackMs: 300_000,
   },
   DryRunEviction: {
     execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid, { dryRun: true }),

@@ -12,9 +12,10 @@ import { caughtUpLagEntries, isHealthy, lagOf, voters } from '../members.ts';
 
 /**
  * `planned`: the member works, so its stop can wait until all others are steady. `repair`: the member fails its
- * clients, so a connected quorum of the others is enough.
+ * clients, so a connected quorum of the others is enough. `removal`: like `planned`, but other voters can have left the
+ * client Service for their own removal, which comes later. They do not count for the quorum: a drain can evict them.
  */
-export type StopKind = 'planned' | 'repair';
+export type StopKind = 'planned' | 'removal' | 'repair';
 
 /**
  * Why a voter cannot stop now, with the other voters that are the cause.
@@ -34,18 +35,22 @@ export function stopBlockerOf(o: Observed, m: ObservedMember, kind: StopKind): S
   const others = voters(o).filter((other) => other !== m);
   if (others.length === 0) return { by: 'onlyVoter', members: [] };
   const needed = quorumSize(others.length + 1);
-  return kind === 'planned' ? plannedStopBlocker(o, m, others, needed) : repairBlocker(o, m, others, needed);
+  if (kind === 'repair') return repairBlocker(o, m, others, needed);
+  const nextToLeave = kind === 'removal' ? others.filter(({ pod }) => pod?.stoppingSince !== undefined) : [];
+  return plannedStopBlocker(o, m, others, { needed, nextToLeave });
 }
 
 function plannedStopBlocker(
   o: Observed,
   m: ObservedMember,
   others: readonly ObservedMember[],
-  needed: number,
+  { needed, nextToLeave }: { readonly needed: number; readonly nextToLeave: readonly ObservedMember[] },
 ): StopBlocker | undefined {
-  const unsteady = others.filter((other) => !isSteady(o, other) || isWithdrawn(other));
+  const unsteady = others.filter(
+    (other) => !isSteady(o, other) || (isWithdrawn(other) && !nextToLeave.includes(other)),
+  );
   if (unsteady.length > 0) return { by: 'voters', members: unsteady };
-  if (others.length < needed) return { by: 'quorum', members: [] };
+  if (others.length - nextToLeave.length < needed) return { by: 'quorum', members: nextToLeave };
   const apart = disconnectedWithout(o, m);
   if (apart.length > 0) return { by: 'connections', members: apart };
   const evicted = others.filter((other) => isEvictionAdmitted(o, other));

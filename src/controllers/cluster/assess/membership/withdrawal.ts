@@ -16,6 +16,7 @@ import { isAlarmRaised } from '../integrity/alarms.ts';
 import { healthyVoters, voters } from '../members.ts';
 import { readAllowanceMs } from '../storage/space.ts';
 import { wantsLoadBalancer } from '../wanted.ts';
+import { isStoppedForRemoval } from './removal-stop.ts';
 
 /** The times of a Pod's conditions are in whole seconds. */
 const conditionPrecisionMs = 1_000;
@@ -34,7 +35,9 @@ export function propagationDelayMs(o: Observed): number {
 const needsRepair = (o: Observed): boolean =>
   isAlarmRaised(o, 'NOSPACE') ||
   isAlarmRaised(o, 'CORRUPT') ||
-  voters(o).some((m) => !['healthy', 'defragmenting'].includes(basicDiagnosisOf(o, m).health.state));
+  voters(o).some(
+    (m) => !['healthy', 'defragmenting'].includes(basicDiagnosisOf(o, m).health.state) && !isStoppedForRemoval(o, m),
+  );
 
 /** How long a member that has left the client Service can still get new clients. */
 export const deregistrationMs = (o: Observed): number => propagationDelayMs(o) || proxyPropagationMs;

@@ -152,7 +152,7 @@ export const storageReplacementReason = (o: Observed, m: ObservedMember): string
  * Why the spec no longer allows the node of this member. The volume is perhaps bound to a node on which a new Pod is
  * not allowed.
  */
-function misplacementReason(o: Observed, { pod, claim }: ObservedMember): string | undefined {
+export function misplacementReason(o: Observed, { pod, claim }: ObservedMember): string | undefined {
   const spec = effectiveSpecOf(o);
   const has = claim && knownNodeLabels(spec, o.nodes[pod?.node ?? '']);
   const why = has && nodeMismatchReason(spec, pod?.node ?? '', has);

@@ -8,6 +8,7 @@ import { areFirstMembersFinal, hasStarted, isFormerMember, isNewMember, wasKnown
 import { isColdStart } from '../../assess/integrity/starts.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
+import { isStoppedForRemoval } from '../../assess/membership/removal-stop.ts';
 import { isBehindSpec, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
 import { followsSpec } from '../../assess/settings.ts';
 import { currentTLS, hasCertificates } from '../../assess/tls/tls.ts';
@@ -156,6 +157,7 @@ function membersWithoutPod(o: Observed): readonly ObservedMember[] {
       m.pod === undefined &&
       mayHavePod(o, m) &&
       !isSurplusLearner(o, m) &&
+      !isStoppedForRemoval(o, m) &&
       hasCertificates(o, currentTLS(m)) &&
       (areAllMembersScheduled(o) || !isYetToJoin(o, m)),
   );
@@ -204,7 +206,9 @@ const initialRoleOf = (m: ObservedMember): Role =>
     : 'learner';
 
 function waitForTerminatingPods(o: Observed) {
-  const ending = o.members.filter((m) => m.pod?.deleting === true && (m.listed !== undefined || mayHavePod(o, m)));
+  const ending = o.members.filter(
+    (m) => m.pod?.deleting === true && (m.listed !== undefined || mayHavePod(o, m)) && !isStoppedForRemoval(o, m),
+  );
   if (ending.length === 0) return undefined;
   const names = formatMemberNames(ending);
   const details = ending.some((m) => mayHavePod(o, m)) ? { next: 'The operator then creates new Pods.' } : {};

@@ -17,6 +17,7 @@ import {
   voterCount,
   noLeaderMessage,
 } from '../../assess/members.ts';
+import { isStoppedForRemoval } from '../../assess/membership/removal-stop.ts';
 import {
   newMembersAwaitingTicket,
   learnerOf,
@@ -55,11 +56,12 @@ import {
   removalReasonFor,
   stayingVoters,
 } from './leaving.ts';
+import { stopBeforeRemoval, waitForStop } from './stop-before-removal.ts';
 import { withdrawBeforeStop } from './withdrawal.ts';
 
 export const departuresRule: Rule = {
   name: 'departures',
-  does: 'Removes voters that are lost, replaced or not needed, when quorum is safe without them.',
+  does: 'Removes voters that are lost, replaced or not needed, when quorum is safe without them. Stops them first if that is safe too.',
   avoids: 'A removal costs quorum, or data is given up before its replacement has it.',
   decide(o) {
     if (!o.membership.known) return undefined;
@@ -212,13 +214,17 @@ function removeServingVoter(o: Observed): RuleVerdict | undefined {
   if (first === undefined) return undefined;
   if (voterCount(o) <= wantedSize(o))
     return waitForReplacement(o, first, others, `${first.name} stays a member until the replacement is a voter.`);
-  // Until the budget has noticed the withdrawal, a drain can evict any minority. One member must serve even then.
-  const surplus = serving.slice(0, Math.min(voterCount(o) - wantedSize(o), quorumSize(voterCount(o)) - 1));
+  if (isStoppedForRemoval(o, first))
+    return waitForStop(o, first) ?? waitIfRemovalUnsafe(o, first) ?? removeVoter(o, first);
+  // A drain can evict a withdrawn member, so a quorum stays in the Service, or else one of two voters.
+  const minority = Math.max(1, voterCount(o) - quorumSize(voterCount(o)));
+  const surplus = serving.slice(0, Math.min(voterCount(o) - wantedSize(o), minority));
   return (
     waitIfRemovalUnsafe(o, first) ??
     waitForSuccessorToServe(o, first) ??
     transferLeadershipBefore(o, first, 'is removed') ??
     withdrawBeforeStop(o, surplus, 'removal') ??
+    stopBeforeRemoval(o, first) ??
     removeVoter(o, first)
   );
 }
@@ -290,7 +296,7 @@ function removeVoter(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   return actIfAny(
     'RemovingVoter',
     `The operator removes ${m.name}${departureClause(o, m)}. ${remain}.`,
-    [...note, { kind: 'RemoveVoter', member: m.name, memberID: m.listed.id, via }, ...stopRemoved(o, m)],
+    [...note, { kind: 'RemoveVoter', member: m.name, memberID: m.listed.id, via }, ...deleteRemoved(o, m)],
     isQuarantined({ removed }) ? { next: `The PVC ${m.name} stays.` } : {},
   );
 }
@@ -299,8 +305,11 @@ function removeVoter(o: Observed, m: ObservedMember): RuleVerdict | undefined {
  * Deletes the Pod of a removed follower at once: its etcd exits, and the kubelet would restart it. The rule `leftovers`
  * does that for a leader, which still has to tell the others of the commit, and while any data is in doubt.
  */
-const stopRemoved = (o: Observed, m: ObservedMember): Step[] =>
-  isHealthy(m) && leaderOf(o) !== m && corruptVoters(o).length === 0 && !isAlarmRaised(o, 'CORRUPT')
+const deleteRemoved = (o: Observed, m: ObservedMember): Step[] =>
+  (isHealthy(m) || isStoppedForRemoval(o, m)) &&
+  leaderOf(o) !== m &&
+  corruptVoters(o).length === 0 &&
+  !isAlarmRaised(o, 'CORRUPT')
     ? removedMemberSteps(m)
     : [];
 

@@ -2,6 +2,7 @@
 // Why all reasons share two rules: docs/decisions/0004-members-that-go.md
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 import { isAnnouncing } from '../../assess/announcement.ts';
 import { awaitsReplacementForClients } from '../../assess/auth/login.ts';
 import { diskLossReason, listedDataLossReason } from '../../assess/data.ts';
@@ -23,6 +24,7 @@ import {
 } from '../../assess/members.ts';
 import { colocatedWith } from '../../assess/membership/placement.ts';
 import { rebalanceStateOf } from '../../assess/membership/rebalance.ts';
+import { isChosenToStop } from '../../assess/membership/removal-stop.ts';
 import { newMembers } from '../../assess/new-members.ts';
 import { isBehindSpec, growsWithRestart, isOutdated, isPostponed, needsNewPod } from '../../assess/outdated.ts';
 import { alarmAfterCanary, awaitsWindow } from '../../assess/rollout/outage.ts';
@@ -55,7 +57,7 @@ export interface Departure {
    * `Lost`, `Dead`: the member never comes back. `Corrupt`: its data is wrong. `LosesData`: the data is lost when the
    * Pod ends. `LosesData`, `Cordoned`, `Asked`, `Outdated`, `Misplaced` and `Surplus` members still serve, so they
    * leave in order. `Stuck`: a learner that makes no progress. `Full`: a learner whose database stops all writes. etcd
-   * refuses to defragment a learner.
+   * refuses to defragment a learner. `Replaced`: the operator has stopped it, because its replacement votes.
    */
   readonly kind:
     | 'Lost'
@@ -66,6 +68,7 @@ export interface Departure {
     | 'Asked'
     | 'Outdated'
     | 'Misplaced'
+    | 'Replaced'
     | 'Surplus'
     | 'Stuck'
     | 'Full';
@@ -84,9 +87,13 @@ export const leavingMembers: (o: Observed) => ReadonlyMap<ObservedMember, Depart
   const misplaced = leaving.size === 0 ? memberToRebalance(o) : undefined;
   if (misplaced !== undefined)
     leaving.set(misplaced, { kind: 'Misplaced', why: 'too many voters share its node or zone' });
-  const why = `the wanted size is ${String(wantedSize(o))}`;
-  for (const m of surplusMembers(o, leaving)) leaving.set(m, { kind: 'Surplus', why });
+  for (const m of surplusMembers(o, leaving)) leaving.set(m, surplusDeparture(o));
   return leaving;
+});
+
+const surplusDeparture = (o: Observed): Departure => ({
+  kind: 'Surplus',
+  why: `the wanted size is ${String(wantedSize(o))}`,
 });
 
 /**
@@ -129,8 +136,15 @@ function departureRegardlessOfSpec(o: Observed, m: ObservedMember): Departure | 
   if (losing !== undefined) return { kind: 'LosesData', why: losing };
   if (isOnCordonedNode(o, m) && isSingleVoterCluster(o))
     return { kind: 'Cordoned', why: `its node ${m.pod?.node ?? ''} is cordoned, and it is the only voter` };
-  return requestedDeparture(o, m);
+  return isChosenToStop(o, m) ? notedDeparture(o, m) : requestedDeparture(o, m);
 }
+
+/**
+ * The departure of a voter that the operator has stopped, by the note on its PVC. The first reason can have ended with
+ * the Pod, as an earlier spec does. Another member would then be chosen, or the PVC would get another retention.
+ */
+const notedDeparture = (o: Observed, { latch }: ObservedMember): Departure =>
+  latch.removed === 'Scaled' ? surplusDeparture(o) : { kind: 'Replaced', why: 'its replacement is a voter' };
 
 /**
  * The departure that an EtcdOperation requests. An unhealthy voter counts as dead: etcd often accepts no successor
@@ -290,7 +304,8 @@ function votersToScaleAway(o: Observed, staying: readonly ObservedMember[], want
 
 /**
  * Sort key for scaling down; the smallest is removed first: unhealthy and degraded voters before others, the leader
- * last. A member that was chosen before is chosen again.
+ * last. A member that was chosen before is chosen again. Among equals it is the youngest, which has the fewest clients:
+ * they keep their connections.
  */
 function removalRank(o: Observed, staying: readonly ObservedMember[], m: ObservedMember): readonly (number | string)[] {
   return [
@@ -301,6 +316,7 @@ function removalRank(o: Observed, staying: readonly ObservedMember[], m: Observe
     -colocatedWith(o, m, staying, 'zone').length,
     -colocatedWith(o, m, staying, 'node').length,
     leaderOf(o) === m ? 1 : 0,
+    m.latch.started === undefined ? 0 : -parseTimeMs(m.latch.started),
     m.name,
   ];
 }

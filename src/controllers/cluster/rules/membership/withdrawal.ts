@@ -5,6 +5,7 @@ import { podStartTimeoutMs, readinessUpdateTimeoutMs } from '../../../../values/
 import { isPodUnready, lacksEndpoint } from '../../assess/diagnosis/clients.ts';
 import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { formatMemberNames, healthyVoters, isHealthy, isVoter, voterCount, voters } from '../../assess/members.ts';
+import { isStoppedForRemoval } from '../../assess/membership/removal-stop.ts';
 import { isOutdated } from '../../assess/outdated.ts';
 import { alarmAfterCanary, awaitsWindow } from '../../assess/rollout/outage.ts';
 import { isPaused, wantedSize } from '../../assess/wanted.ts';
@@ -44,7 +45,9 @@ export const mayRestartNow = (o: Observed): boolean =>
  */
 function isToBeWithdrawn(o: Observed, m: ObservedMember): boolean {
   // If a voter has failed or is being evicted, clients need every member that serves.
-  const areAllUp = healthyVoters(o).filter(({ pod }) => pod?.deleting === false).length === voters(o).length;
+  const areAllUp = voters(o).every(
+    (each) => (isHealthy(each) && each.pod?.deleting === false) || isStoppedForRemoval(o, each),
+  );
   if (!isVoter(m) || isPaused(o) || !areAllUp || !doesAnotherServe(o, m)) return false;
   if (voterCount(o) > wantedSize(o)) return leavingMembers(o).has(m);
   return voterCount(o) === wantedSize(o) && nextToUpdate(o) === m && mayRestartNow(o) && leavingMembers(o).size === 0;

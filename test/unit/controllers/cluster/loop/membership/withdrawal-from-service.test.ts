@@ -50,7 +50,7 @@ async function passes(env: TestEnv, operator: TestOperator, seconds: number): Pr
 test.each([
   ['new Pods', 3, newPods, 3],
   ['a new image', 3, newImage, 3],
-  ['fewer members', 5, { size: 3 }, 2],
+  ['fewer members', 5, { size: 3 }, 4],
   ['the replacement of the only member', 1, newPods, 1],
 ])('for %s, a member stops after it has left the Service, which is never empty', async (_, size, change, count) => {
   const env = await changed(size, change);

@@ -34,6 +34,12 @@ const meshed = (...all: readonly string[]) =>
 const removalOf = (name: string): readonly string[] =>
   ['RemoveVoter', 'DeleteTicket', 'DeletePod', 'DeleteService'].map((kind) => `${kind} ${name}`);
 
+const stopOf = (name: string) =>
+  ({ kind: 'act', reason: 'StoppingVoter', steps: [`Latch ${name}`, `StopVoter ${name}`] }) as const;
+
+const removalWhileRunning = (name: string) =>
+  ({ kind: 'act', reason: 'RemovingVoter', steps: [`Latch ${name}`, `SetRole ${name}`, ...removalOf(name)] }) as const;
+
 const withoutEndpointOfD: Modifier = (o) => ({
   ...o,
   endpoints: { present: [], missing: [member('d', voter()).pod?.uid ?? ''] },
@@ -54,11 +60,7 @@ testRuleTable(departuresRule, {
       members(...meshed('a', 'b', 'd'), voterOnDeletedClaim('c', pod({ inQuorum: false, ready: false }))),
       withoutEndpointOfD,
     ),
-    expected: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
-    },
+    expected: removalWhileRunning('shop-ccccc'),
   },
   'a voter whose PVC is being deleted stays until its replacement is a voter': {
     given: observed(members(a, b, voterOnDeletedClaim('c'), member('d', awaitingTicket()))),
@@ -67,19 +69,11 @@ testRuleTable(departuresRule, {
   },
   'a voter whose PVC has lost its volume leaves in the same way': {
     given: observed(members(...meshed('a', 'b', 'd'), member('c', voter(), claim({ phase: 'Lost' })))),
-    expected: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
-    },
+    expected: removalWhileRunning('shop-ccccc'),
   },
   'a voter whose PVC is being deleted leaves when its replacement is a voter': {
     given: observed(members(...meshed('a', 'b', 'd'), voterOnDeletedClaim('c'))),
-    expected: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
-    },
+    expected: removalWhileRunning('shop-ccccc'),
   },
   'after a refused removal, the voter returns into the PodDisruptionBudget if another is down': {
     given: observed(members(a, b, downVoter('d'), voterOnDeletedClaim('c', pod({ role: 'learner' })))),
@@ -110,11 +104,7 @@ testRuleTable(departuresRule, {
         voterOnDeletedClaim('c'),
       ),
     ),
-    expected: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
-    },
+    expected: removalWhileRunning('shop-ccccc'),
   },
   'a voter that must leave stays while another one is down': {
     given: observed(members(...meshed('a', 'b'), downVoter('d'), voterOnDeletedClaim('c'))),
@@ -129,11 +119,7 @@ testRuleTable(departuresRule, {
       nodeIs('a', {}),
       members(leading('a'), voterOnDeletedClaim('b')),
     ),
-    expected: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', ...removalOf('shop-bbbbb')],
-    },
+    expected: removalWhileRunning('shop-bbbbb'),
   },
   'a leader that must leave hands over first': {
     given: observed(members(...meshed('b', 'c', 'd'), voterOnDeletedClaim('a', connectedTo('b')))),
@@ -160,19 +146,34 @@ testRuleTable(departuresRule, {
   },
   'three voters become one: the followers leave': {
     given: observed(withSpec({ size: 1 }), members(...meshed('a', 'b', 'c'))),
-    expected: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', ...removalOf('shop-bbbbb')],
-    },
+    expected: stopOf('shop-bbbbb'),
+  },
+  'the youngest voter leaves': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(
+        ...meshed('a', 'b'),
+        member('c', voter(), connectedTo('a', 'b'), latched({ started: '2099-01-01T00:00:00Z' })),
+      ),
+    ),
+    expected: stopOf('shop-ccccc'),
+  },
+  'a voter on a cordoned node could not restart, so it is removed while it runs': {
+    given: observed(members(...meshed('a', 'b', 'c', 'd')), nodeIs('c', { cordoned: true })),
+    expected: removalWhileRunning('shop-ccccc'),
+  },
+  'a voter is removed while it runs if another one lags': {
+    given: observed(
+      members(
+        ...meshed('a', 'b', 'c'),
+        member('d', voter(), running({ activePeers: ['a1', 'b1', 'c1'], raftAppliedIndex: 1000 - 301 })),
+      ),
+    ),
+    expected: removalWhileRunning('shop-bbbbb'),
   },
   'two voters become one: the leader stays': {
     given: observed(withSpec({ size: 1 }), members(a, b)),
-    expected: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', ...removalOf('shop-bbbbb')],
-    },
+    expected: removalWhileRunning('shop-bbbbb'),
   },
   'a voter that is down leaves first': {
     given: observed(withSpec({ size: 3 }), members(...meshed('a', 'b', 'c', 'd'), downVoter('e'))),
@@ -187,11 +188,7 @@ testRuleTable(departuresRule, {
       members(...meshed('a', 'b', 'c', 'd', 'e')),
       nodeIs('e', { zone: 'west' }),
     ),
-    expected: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
-    },
+    expected: stopOf('shop-ccccc'),
   },
   'the note about a removal is deleted when the removal is no longer needed': {
     given: observed(members(a, b, member('c', voter(), latched({ removed: 'Scaled' })))),
@@ -202,7 +199,7 @@ testRuleTable(departuresRule, {
       withSpec({ size: 1 }),
       members(...meshed('a', 'b'), member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }))),
     ),
-    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['SetRole shop-ccccc', ...removalOf('shop-ccccc')] },
+    expected: stopOf('shop-ccccc'),
   },
   'a voter that has the label of a learner already is not labeled again': {
     given: observed(
@@ -225,11 +222,7 @@ testRuleTable(departuresRule, {
       members(member('a', voter(), running({ leader: 'b1' })), member('b', voter(), running({ leader: 'b1' }))),
       nodeIs('a', { cordoned: true }),
     ),
-    expected: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', ...removalOf('shop-aaaaa')],
-    },
+    expected: removalWhileRunning('shop-aaaaa'),
     mentions: ['node-a'],
   },
   'the replacement becomes the leader, though it must change its version too': {
