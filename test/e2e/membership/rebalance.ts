@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { checkSameMembers } from '../../support/e2e/check.ts';
+import { expectNoWriteFails } from '../../support/e2e/client-on-each-member.ts';
 import { applyCluster, conditionOf, getCluster } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { addNodeObject, localClusterOf, setZones, switchOffNode } from '../../support/e2e/nodes.ts';
@@ -48,13 +49,17 @@ export const rebalanceAfterDrain: Scenario = {
       return status?.rebalance?.attempt === undefined ? { is: true } : { seen: JSON.stringify(status.rebalance) };
     });
     await checkSameMembers(run, 'etcd', names);
-    await runReplaceCommand(run, await actionOfHealthyCluster(run, 'QuorumDependsOnNode'));
-    await waitForRebalance(run, '1/1/1');
+    await expectNoWriteFails(run, 'etcd', { ...onSafeNode, name: 'replacement', size: 3 }, async () => {
+      await runReplaceCommand(run, await actionOfHealthyCluster(run, 'QuorumDependsOnNode'));
+      await waitForRebalance(run, '1/1/1');
+    });
 
     await drainMembers(run, 'node3');
     await expectPlacement(run, '2/1');
-    await applyCluster(run, 'etcd', { ...automatic, ...zonalVolumes });
-    await waitForRebalance(run, '1/1/1');
+    await expectNoWriteFails(run, 'etcd', { ...onSafeNode, name: 'rebalancing', size: 3 }, async () => {
+      await applyCluster(run, 'etcd', { ...automatic, ...zonalVolumes });
+      await waitForRebalance(run, '1/1/1');
+    });
     await expectSurvivesNodeOff(run, writer);
   },
 };

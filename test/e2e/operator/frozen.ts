@@ -20,7 +20,14 @@ const clusters = [
 ] as const;
 
 /** Of these, one is just about to be written. */
-const touchy = ['AddingLearner', 'StartingLearner', 'PromotingLearner', 'RemovingVoter', 'StartingMembers'];
+const touchy = [
+  'AddingLearner',
+  'StartingLearner',
+  'PromotingLearner',
+  'StoppingVoter',
+  'RemovingVoter',
+  'StartingMembers',
+];
 
 export const operatorFrozen: Scenario = {
   name: 'operator-frozen',

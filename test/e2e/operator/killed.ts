@@ -23,7 +23,13 @@ const within =
 
 /** After a kill, no operator works for about 15 s. So by chance, all kills would fall upon births. */
 const amidScaling: Moment = async (run) => {
-  const reason = await waitForAct(run, ['AddingLearner', 'StartingLearner', 'PromotingLearner', 'RemovingVoter']);
+  const reason = await waitForAct(run, [
+    'AddingLearner',
+    'StartingLearner',
+    'PromotingLearner',
+    'StoppingVoter',
+    'RemovingVoter',
+  ]);
   run.logProgress(`the operator is about to do: ${reason}`);
   await within(3000)(run);
 };

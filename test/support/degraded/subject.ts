@@ -1,4 +1,5 @@
 // The cluster that a partial failure hits: TLS, default settings, and clients of its Service.
+import { startWriterOnEachMember } from '../e2e/client-on-each-member.ts';
 import { applyCluster, getCluster, waitUntilSettled, type ClusterSpecInput } from '../e2e/etcdcluster.ts';
 import { assertInvariant, DeadlineMissed, InvariantViolation } from '../e2e/failures.ts';
 import { isReady, memberPods, type MemberPod } from '../e2e/members.ts';
@@ -33,11 +34,10 @@ export async function createSubject(run: ScenarioRun, spec: ClusterSpecInput = {
     const pods = await memberPods(run, clusterName);
     return pods.every(isReady) ? { is: pods } : { seen: 'not all' };
   });
-  const startAt = members.map(({ status }) => `${status?.podIP}:2379`).join();
   const [connecting, connected] = await Promise.all([
     // Several clients would begin their handshakes at the same instant, and delay each other.
     startWriter(run, clusterName, { name: 'connecting', connect: 'each', rate: 4, command: ['run', '--clients=1'] }),
-    startWriter(run, clusterName, { name: 'connected', connect: 'once', command: ['run', `--start-at=${startAt}`] }),
+    startWriterOnEachMember(run, clusterName, { name: 'connected', connect: 'once' }),
   ]);
   const leader = await until('a leader', () => leaderAmong(run, members));
   const follower = members.find((pod) => pod !== leader);

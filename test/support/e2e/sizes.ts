@@ -1,6 +1,7 @@
 // Sizes changed under a writer: one after another, or faster than they can be followed.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkMembers } from './check.ts';
+import { expectNoWriteFails } from './client-on-each-member.ts';
 import { applyCluster, waitUntilSettled, type ClusterSpecInput } from './etcdcluster.ts';
 import { memberPods, type MemberPod } from './members.ts';
 import type { ScenarioRun } from './scenario.ts';
@@ -15,7 +16,10 @@ export interface ResizeSequence {
   readonly spec?: ClusterSpecInput;
 }
 
-/** Creates a cluster and scales it through the sizes. At each, it must settle with all members. */
+/**
+ * Creates a cluster and scales it through the sizes. At each, it must settle with all members. A scale-down must fail no
+ * write, unless it ends with one member: the second voter is removed while it runs.
+ */
 export async function runResizeSequence(
   run: ScenarioRun,
   name: string,
@@ -23,8 +27,10 @@ export async function runResizeSequence(
 ): Promise<void> {
   const [first, ...others] = sizes;
   const { writer } = await createClusterWithWriter(run, name, { ...spec, size: first });
-  for (const size of others) {
-    await resizeWithoutRestarts(run, name, { ...spec, size });
+  for (const [step, size] of others.entries()) {
+    const resize = () => resizeWithoutRestarts(run, name, { ...spec, size });
+    const isChecked = size > 1 && size < (sizes[step] ?? first);
+    await (isChecked ? expectNoWriteFails(run, name, { name: `${name}-step-${step}`, size }, resize) : resize());
     await checkMembers(run, name, { size });
     await writer.waitForWrites(50);
   }
