@@ -4,13 +4,14 @@ import { drainNodes } from './drain.ts';
 import type { ComparisonRow } from './page.ts';
 import type { Actor } from './probing.ts';
 import { measureCreation, measureStep, type StepTiming, type RecordMeasured, type Step } from './steps.ts';
-import { waitUntilIdle, inNamespace, withWriter, type ComparedRun, type LocalEnv } from './run.ts';
-
-/** The steps of the benchmark `scale`: from 3 members to 5, and back. */
-const scaleSteps: readonly Step[] = [
-  { title: '3 to 5 members', act: { kind: 'resize', size: 5 } },
-  { title: '5 to 3 members', act: { kind: 'resize', size: 3 } },
-];
+import {
+  waitUntilIdle,
+  inNamespace,
+  withWriter,
+  withWriterOnEachMember,
+  type ComparedRun,
+  type LocalEnv,
+} from './run.ts';
 
 /** The steps of the benchmark `repair`: the leader's Pod is deleted, and a follower loses its volume. */
 const faultSteps: readonly Step[] = [
@@ -30,7 +31,7 @@ const runnersByBenchmark = {
   repair: runOfSteps([], faultSteps),
   drain: drainNodes,
   change: runOfSteps([rolloutStep], [rolloutStep]),
-  scale: runOfSteps([], scaleSteps),
+  scale: scaleUpAndDown,
 } as const satisfies Readonly<Record<string, ComparisonRunner>>;
 
 /** Builds a benchmark run that creates a cluster, and measures first the `quiet` steps and then those under writes. */
@@ -42,6 +43,24 @@ function runOfSteps(quiet: readonly Step[], underWrites: readonly Step[]): Compa
     const busy = await withWriter(run);
     for (const { title, act } of underWrites) note(await measureStep(busy, { title: `${title}, under writes`, act }));
   };
+}
+
+/** From 3 members to 5, and back. Each step has a new writer, so that each member has a client. */
+async function scaleUpAndDown(run: ComparedRun, note: RecordMeasured): Promise<void> {
+  await measureCreation(run);
+  for (const { from, size } of [
+    { from: 3, size: 5 },
+    { from: 5, size: 3 },
+  ]) {
+    await waitUntilIdle(run);
+    const busy = await withWriterOnEachMember(run, `writer-to-${size}`);
+    const title = `${from} to ${size} members`;
+    const measured = await measureStep(busy, { title: `${title}, under writes`, act: { kind: 'resize', size } });
+    note(measured);
+    if (measured.podsGoneMs !== undefined)
+      note({ title: `${title}, until the Pods are gone`, ms: measured.podsGoneMs });
+    await busy.writer.verify(size);
+  }
 }
 
 /** A write gap of this length is rare, so the logs are saved. */

@@ -47,7 +47,7 @@ export async function readKey(address: string): Promise<void> {
 /** Whether the etcd member at this address reports itself as the leader. */
 export async function isLeader(address: string): Promise<boolean> {
   const { header, leader }: { header: { member_id: string }; leader?: string } = JSON.parse(
-    await callGateway(address, 'maintenance/status'),
+    await retryUntilSuccess(`the status of ${address}`, () => callGateway(address, 'maintenance/status')),
   );
   return header.member_id === leader;
 }

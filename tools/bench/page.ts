@@ -6,6 +6,8 @@ import type { Actor } from './probing.ts';
 /** The duration of a benchmarked action, and what clients have noticed if any wrote. */
 export interface Timing extends Partial<ClientImpact> {
   readonly ms: number;
+  /** For a scale-down: until the Pods of the removed members no longer existed. */
+  readonly podsGoneMs?: number | undefined;
 }
 
 /** A row of the benchmark table: the timings of one action, done several times by the operator and by hand. */

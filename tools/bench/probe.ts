@@ -41,11 +41,12 @@ async function probe(api: Api): Promise<ProbeResult> {
   });
   const ms = Date.now() - from;
   served.abort();
+  const podsGoneMs = voters < before.length ? await podsGone(api).then(() => Date.now() - from) : undefined;
   await retryUntilSuccess(`${namespace}: ${voters} Ready Pods`, async () => {
     const found = await membersOf(api);
     if (found.length !== voters || !found.every(isReady)) throw notYetError;
   });
-  return { from, ms, firstWriteMs: await firstWriteMs, voters: await changes };
+  return { from, ms, podsGoneMs, firstWriteMs: await firstWriteMs, voters: await changes };
 }
 
 /**
@@ -79,13 +80,19 @@ async function firstWrite(api: Api): Promise<void> {
   await retryUntilSuccess('a write', () => callGateway(spec?.clusterIP ?? '', 'kv/put', { key: btoa('first') }));
 }
 
+function allMemberPods(api: Api): Promise<readonly MemberPod[]> {
+  return api.list(podKind, { namespace, labels: `${clusterSelector(clusterName)},etcdoperator.dev/member` });
+}
+
 /** The member Pods that are not terminating. */
 async function membersOf(api: Api): Promise<MemberPod[]> {
-  const found = await api.list(podKind, {
-    namespace,
-    labels: `${clusterSelector(clusterName)},etcdoperator.dev/member`,
+  return (await allMemberPods(api)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+}
+
+function podsGone(api: Api): Promise<void> {
+  return retryUntilSuccess(`${namespace}: no terminating Pod`, async () => {
+    if ((await allMemberPods(api)).some(({ metadata }) => metadata.deletionTimestamp !== undefined)) throw notYetError;
   });
-  return found.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
 }
 
 /** Picks the leader or a follower among the member Pods, and resolves to a list with its name. */

@@ -56,6 +56,8 @@ export interface ProbeResult {
   readonly ms: number;
   /** For a restore: until the client Service acknowledged a write. */
   readonly firstWriteMs?: number | undefined;
+  /** For a scale-down: until the Pods of the removed members no longer existed. */
+  readonly podsGoneMs?: number | undefined;
   /** The voters before the act, and after each change. */
   readonly voters: readonly Voters[];
 }

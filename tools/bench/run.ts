@@ -2,6 +2,7 @@
 // acknowledged write was lost: figures of a run that lost one would be worth nothing.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clientImpact, type ClientImpact } from '../../test/support/e2e/client-impact.ts';
+import { startWriterOnEachMember } from '../../test/support/e2e/client-on-each-member.ts';
 import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
 import { waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { isReady, memberPods, namesOf } from '../../test/support/e2e/members.ts';
@@ -9,7 +10,7 @@ import { createNamespace, removeNamespace } from '../../test/support/e2e/namespa
 import type { TestEnv, ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { plainHTTP } from '../../test/support/e2e/tls-modes.ts';
 import { until } from '../../test/support/e2e/wait.ts';
-import { startWriter, type Writer } from '../../test/support/e2e/writer.ts';
+import { startWriter, type Writer, type WriterOptions } from '../../test/support/e2e/writer.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { clientURL, clusterName } from './manifests.ts';
 import type { Actor } from './probing.ts';
@@ -87,9 +88,21 @@ export async function withChecks<T>(run: () => Promise<T>, checks: readonly (() 
  * Starts a client that writes 200 keys a second and records the answers. Returns the benchmark trial with that writer.
  */
 export async function withWriter<T extends ComparedRun>(run: T): Promise<T & { readonly writer: Writer }> {
-  const endpoint = run.by === 'hand' ? { endpoint: clientURL(run.namespace) } : {};
-  return { ...run, writer: await startWriter(run, clusterName, { rate: 200, ...endpoint }) };
+  return { ...run, writer: await startWriter(run, clusterName, writerOptionsOf(run)) };
 }
+
+/** Like `withWriter`, with one client on each member that exists now. `name`: of the writer's Pod. */
+export async function withWriterOnEachMember<T extends ComparedRun>(
+  run: T,
+  name: string,
+): Promise<T & { readonly writer: Writer }> {
+  return { ...run, writer: await startWriterOnEachMember(run, clusterName, { ...writerOptionsOf(run), name }) };
+}
+
+const writerOptionsOf = ({ by, namespace }: ComparedRun): WriterOptions => ({
+  rate: 200,
+  ...(by === 'hand' && { endpoint: clientURL(namespace) }),
+});
 
 /** Waits until the operator, if it acts, has settled the benchmark's etcd cluster, and until all Pods are Ready. */
 export async function waitUntilIdle(run: ComparedRun): Promise<void> {

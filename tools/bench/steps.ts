@@ -31,10 +31,10 @@ export async function measureStep(run: ComparedRun, { title, act }: Step): Promi
 /** Times one benchmark action with the probe. If a writer runs, also measures the longest write gap. */
 async function timeAct(run: ComparedRun, act: ProbeAction): Promise<Timing> {
   const { namespace, by, local, writer } = run;
-  const { from, ms } = await runProbe(local, { namespace, by, act });
-  if (writer === undefined) return { ms };
+  const { from, ms, podsGoneMs } = await runProbe(local, { namespace, by, act });
+  if (writer === undefined) return { ms, podsGoneMs };
   await waitUntilIdle(run);
-  return { ms, ...(await clientImpactSince(writer, from)) };
+  return { ms, podsGoneMs, ...(await clientImpactSince(writer, from)) };
 }
 
 /** Times the creation of a new cluster with three members. */
