@@ -19,7 +19,7 @@ Options
   --steps STEP        of lifecycle: migrate,restore,grow,restart,snapshot,backlog,upgrade,defragment
   --members N         to how many members the step restore of lifecycle first grows the cluster
   --rows ROW          of degraded: its faults, such as slow-leader,cut-link. See docs/benchmarks.md
-                      of release: create-tls,create,idle,scale,leader,volume,rollout
+                      of release: reads,create-tls,create,idle,scale,leader,volume,rollout
                       of starts: create,backup,bootstrap,restore-test,snapshot,snapshot-quick,time,
                       time-quick,revision,revision-quick,newest,quorum
                       of fleet, after the creation: idle,detection,rebalance,failover

@@ -5,6 +5,14 @@ import { applyCluster, waitUntilSettled } from '../../test/support/e2e/etcdclust
 import { podKind } from '../../test/support/e2e/kinds.ts';
 import { operatorNamespace } from '../../test/support/e2e/operator.ts';
 import type { TestEnv } from '../../test/support/e2e/scenario.ts';
+import {
+  growthOf,
+  parseReadCounts,
+  requestsMetric,
+  sumSeries,
+  type Counts,
+  type MetricsByReplica,
+} from './counters.ts';
 import { clusterName } from './manifests.ts';
 import { inNamespace, type LocalEnv } from './run.ts';
 
@@ -60,23 +68,35 @@ export async function measureCosts(env: TestEnv, waitMs: number, minutes: number
 export interface OperatorUsage {
   readonly cpuSeconds: number;
   readonly requests: number;
+  /** By kind, without Leases and watches. */
+  readonly reads: Counts;
+  /** By controller. */
+  readonly reconciles: Counts;
+  /** By method. */
+  readonly etcdCalls: Counts;
 }
 
 /** Resolves to a function that reads what the operator has used from now on. It throws if a replica has restarted. */
 export async function meterOperator(env: TestEnv): Promise<() => Promise<OperatorUsage>> {
   const before = await scrapeReplicas(env);
   return async () => {
+    const after = await scrapeReplicas(env);
     // The rates over one minute give the totals.
-    const replicas = allReplicaCosts([before, await scrapeReplicas(env)], 1);
+    const replicas = allReplicaCosts([before, after], 1);
+    const growthBy = (label: string, metric: string): Counts =>
+      growthOf(
+        sumSeries(before, metric, (labels) => labels[label]),
+        sumSeries(after, metric, (labels) => labels[label]),
+      );
     return {
       cpuSeconds: replicas.reduce((sum, { cpuPercent }) => sum + (cpuPercent / 100) * 60, 0),
       requests: replicas.reduce((sum, { requestsPerMinute }) => sum + requestsPerMinute, 0),
+      reads: growthOf(parseReadCounts(before), parseReadCounts(after)),
+      reconciles: growthBy('controller', 'etcd_operator_reconcile_duration_seconds_count'),
+      etcdCalls: growthBy('call', 'etcd_operator_etcd_request_duration_seconds_count'),
     };
   };
 }
-
-/** The metrics of each replica, by the name of its Pod. */
-export type MetricsByReplica = ReadonlyMap<string, string>;
 
 /** Fetches the metrics page of each operator replica through the API server's proxy. */
 async function scrapeReplicas({ api }: TestEnv): Promise<MetricsByReplica> {
@@ -107,8 +127,6 @@ export function allReplicaCosts(seen: readonly MetricsByReplica[], inMinutes: nu
   );
 }
 
-/** The name of the metric that counts the operator's requests to the Kubernetes API. */
-const requestsMetric = 'etcd_operator_kube_request_duration_seconds_count';
 /** The name of the metric with the start time of a process, which reveals a restart. */
 const startTimeMetric = 'process_start_time_seconds';
 

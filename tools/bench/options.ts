@@ -56,7 +56,7 @@ export const lifecycleSteps = [
 export type LifecycleStep = (typeof lifecycleSteps)[number];
 
 /** The rows of the benchmark `release`, in run order. */
-export const releaseRows = ['create-tls', 'create', 'idle', 'scale', 'leader', 'volume', 'rollout'] as const;
+export const releaseRows = ['reads', 'create-tls', 'create', 'idle', 'scale', 'leader', 'volume', 'rollout'] as const;
 export type ReleaseRow = (typeof releaseRows)[number];
 
 /** The rows of the benchmark `fleet` after its creation, in run order. */

@@ -1,8 +1,9 @@
 // The benchmark `release`: this checkout beside the previous release and a script. Each turn has one cluster for all
-// its rows, except `create-tls`.
+// its rows, except `reads` and `create-tls`.
 import { measureCosts } from './idle.ts';
 import { chosenRows, releaseRows, sides, type BenchOptions, type ReleaseRow, type Side } from './options.ts';
 import { measureCreationWithTLS } from './release/create-tls.ts';
+import { measureReads } from './release/reads.ts';
 import { measureRollouts } from './release/rollouts.ts';
 import { measureChanges, measureNewCluster } from './release/steps.ts';
 import type { ReleaseRun } from './release/table.ts';
@@ -44,8 +45,9 @@ async function measureTurn(
   { side, rows }: Turn,
   { rollouts = 10, idle = 1 }: BenchOptions,
 ): Promise<void> {
+  if (rows.includes('reads')) await measureReads(run);
   if (rows.includes('create-tls')) await measureCreationWithTLS(run, side);
-  if (rows.every((row) => row === 'create-tls')) return;
+  if (rows.every((row) => row === 'reads' || row === 'create-tls')) return;
   const creation = await measureNewCluster(run);
   if (rows.includes('idle')) {
     for (const { cpuPercent } of await measureCosts(run, settleMs, idle))

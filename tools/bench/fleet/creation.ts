@@ -1,12 +1,13 @@
 // All clusters are created at once. Before and meanwhile, older clusters lose members.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createNamespace } from '../../../test/support/e2e/namespace.ts';
+import { formatCounts, growthOf, parseRequestCounts, totalOf } from '../counters.ts';
 import { loseVolume } from '../lose-volume.ts';
 import { forEachConcurrently } from './api.ts';
 import type { Fleet } from './fleet.ts';
 import { numberedNames, clusterSize } from './layout.ts';
-import { scrapeReplicas, parseRequestCounts } from './replicas.ts';
-import { cpuSecondsByProgram, growthOf, formatCounts, operatorProgram, peakOfOperatorMB } from './usage.ts';
+import { scrapeReplicas } from './replicas.ts';
+import { cpuSecondsByProgram, operatorProgram, peakOfOperatorMB } from './usage.ts';
 
 /**
  * The namespaces of the three clusters that exist before the fleet is created, and lose members during its creation.
@@ -55,10 +56,9 @@ async function createAll({ api, clusters, namespaces, note }: Fleet): Promise<vo
   clearInterval(progress);
   const cpu = growthOf(before.cpu, cpuSecondsByProgram());
   const requests = growthOf(before.requests, parseRequestCounts(await scrapeReplicas(api)));
-  const all = [...requests.values()].reduce((sum, count) => sum + count, 0);
   const target = length === creationTarget.clusters ? { most: creationTarget.seconds } : {};
   note({ title: `${length} clusters are created at once, s`, values: [seconds], ...target });
-  note({ title: 'creation: API requests of the operator for each cluster', values: [all / length] });
+  note({ title: 'creation: API requests of the operator for each cluster', values: [totalOf(requests) / length] });
   note({
     title: 'creation: CPU of the operator for each cluster, ms',
     values: [((cpu.get(operatorProgram) ?? 0) * 1000) / length],

@@ -5,10 +5,11 @@ import type { Api } from '../../../test/support/e2e/api.ts';
 import { podKind } from '../../../test/support/e2e/kinds.ts';
 import { operatorNamespace } from '../../../test/support/e2e/operator.ts';
 import { until } from '../../../test/support/e2e/wait.ts';
-import { allReplicaCosts, sumMetric, type MetricsByReplica } from '../idle.ts';
+import { formatCounts, growthOf, parseRequestCounts, type MetricsByReplica } from '../counters.ts';
+import { allReplicaCosts, sumMetric } from '../idle.ts';
 import { deployment, previousCommit, scaleTo, switchOperator } from '../operators.ts';
 import type { Fleet, FleetTask } from './fleet.ts';
-import { cpuSecondsByProgram, growthOf, formatCounts } from './usage.ts';
+import { cpuSecondsByProgram } from './usage.ts';
 
 /** Lists the Pods of the operator's replicas. */
 const listOperatorPods = (api: Api) =>
@@ -132,19 +133,7 @@ export async function measureIdleFleet(
   note({ title: `${title}: memory, MB`, values: replicas.flatMap((each) => each.rssMB), ...target(500) });
   note({ title: `${title}: API requests a minute`, values: replicas.map((each) => each.requestsPerMinute) });
   note({ title: `${title}: calls to etcd a second`, values: calls });
+  const requests = growthOf(parseRequestCounts(seen[0] ?? new Map()), parseRequestCounts(new Map(last)));
+  console.log(`requests a minute: ${formatCounts(requests, minutes)}`);
   console.log(`seconds of CPU: ${formatCounts(growthOf(cpu, cpuSecondsByProgram()))}`);
-}
-
-/**
- * Sums the Kubernetes API requests of all operator replicas from their metrics pages, by verb, kind and status code.
- */
-export function parseRequestCounts(pages: MetricsByReplica): Map<string, number> {
-  const samples = metricSamples([...pages.values()].join('\n'), 'etcd_operator_kube_request_duration_seconds_count');
-  const requests = new Map<string, number>();
-  for (const { labels, value } of samples) {
-    const { verb, kind, code } = labels;
-    const what = `${verb} ${kind} ${code}`;
-    requests.set(what, (requests.get(what) ?? 0) + value);
-  }
-  return requests;
 }

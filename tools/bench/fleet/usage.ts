@@ -45,22 +45,3 @@ export function cpuSecondsByProgram(): Map<string, number> {
 /** The highest peak resident memory among the operator's running processes, in MB. */
 export const peakOfOperatorMB = (): number =>
   Math.max(...processes().flatMap(({ program, peakMB }) => (program === operatorProgram ? [peakMB] : [])));
-
-/** Counter values by name, such as CPU seconds by program or API requests by kind. */
-type Counts = ReadonlyMap<string, number>;
-
-/** The counters that have increased, by how much, the largest first. */
-export const growthOf = (before: Counts, after: Counts): Counts =>
-  new Map(
-    [...after]
-      .map(([name, count]): [string, number] => [name, count - (before.get(name) ?? 0)])
-      .filter(([, count]) => count > 0)
-      .sort(([, a], [, b]) => b - a),
-  );
-
-/** Formats counters as `name value` pairs, each divided by `divisor`, without those below 0.1. */
-export const formatCounts = (counts: Counts, divisor = 1): string =>
-  [...counts]
-    .filter(([, count]) => count / divisor >= 0.1)
-    .map(([name, count]) => `${name} ${(count / divisor).toFixed(1)}`)
-    .join(', ');

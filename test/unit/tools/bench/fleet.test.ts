@@ -4,8 +4,9 @@ import { createEtcd } from '../../../../src/etcd/client.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { addressOf, numberedNames, sampleOf } from '../../../../tools/bench/fleet/layout.ts';
 import { FleetMembers } from '../../../../tools/bench/fleet/members.ts';
-import { assertAllOwned, parseRequestCounts, ownedNamespaces } from '../../../../tools/bench/fleet/replicas.ts';
-import { cpuSecondsByProgram, growthOf, formatCounts } from '../../../../tools/bench/fleet/usage.ts';
+import { assertAllOwned, ownedNamespaces } from '../../../../tools/bench/fleet/replicas.ts';
+import { cpuSecondsByProgram } from '../../../../tools/bench/fleet/usage.ts';
+import { formatCounts, growthOf, parseReadCounts, parseRequestCounts } from '../../../../tools/bench/counters.ts';
 import { FakeDisk } from '../../../support/fakes/raft-log.ts';
 import { linuxTest } from '../../../support/skips.ts';
 
@@ -87,6 +88,14 @@ describe('the figures of a fleet', () => {
   test('come from clusters at even distances, or from all of a small fleet', () => {
     expect(sampleOf(numberedNames('', 300), 3)).toEqual(['100', '200', '300']);
     expect(sampleOf(numberedNames('', 2), 12)).toEqual(['1', '2']);
+  });
+
+  test('count gets and lists as reads, but not Leases, watches and writes', async () => {
+    const metrics = createMetrics();
+    for (const verb of ['get', 'list', 'watch', 'patch'] as const)
+      for (const kind of ['Pod', 'Lease']) metrics.kubeRequest(verb, kind, 0.1, 'OK');
+    const page = await metrics.registry.metrics();
+    expect([...parseReadCounts(new Map(Object.entries({ a: page, b: page })))]).toEqual([['Pod', 4]]);
   });
 
   test('read the metrics that the operator has', async () => {
