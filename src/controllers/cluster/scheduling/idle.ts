@@ -38,53 +38,79 @@ function hasNothingToDo(o: Observed): boolean {
 }
 
 /**
- * The fields of an observation whose changes a watch or the health probe reports, or that `nextReadAt` schedules. With
- * any other field, each reconcile reads something.
+ * For each field of an observation, whether a cluster that has it can be idle. True: a watch or the health probe
+ * reports its changes, or `nextReadAt` schedules its read. False: each reconcile reads it, or it means work under way.
  */
-const watchedFields: ReadonlySet<string> = new Set<keyof Observed>([
-  'apiServerSpreadMs',
-  'auth',
-  'authNotes',
-  'budget',
-  'certificates',
-  'classes',
-  'cluster',
-  'collectorCA',
-  'compaction',
-  'domain',
-  'earlier',
-  'endpoints',
-  'foreign',
-  'freshNames',
-  'freshToken',
-  'grants',
-  'history',
-  'login',
-  'members',
-  'membership',
-  'networkPolicy',
-  'nodes',
-  'now',
-  'operatorSkewMs',
-  'podCopies',
-  'protection',
-  'refusals',
-  'retained',
-  'schedules',
-  'services',
-  'settings',
-  'taken',
+const watchedFields: Readonly<Record<keyof Observed, boolean>> = {
+  apiServerSpreadMs: true,
+  auth: true,
+  authNotes: true,
+  budget: true,
+  certificates: true,
+  classes: true,
+  cluster: true,
+  collectorCA: true,
+  compaction: true,
+  comparison: false,
+  crd: false,
+  domain: true,
+  earlier: true,
+  endpoints: true,
+  fence: false,
+  foreign: true,
+  freshNames: true,
+  freshToken: true,
+  grants: true,
+  grownSize: true,
+  hashCompaction: false,
+  history: true,
+  isNamespaceEnding: false,
+  leftByCheck: false,
+  login: true,
+  lookups: false,
+  members: true,
+  membership: true,
+  mislabelled: false,
+  missingVariable: false,
+  networkPolicy: true,
+  nodes: true,
+  now: true,
+  operatorSkewMs: true,
+  // The log of an ended container does not change. The Pod keeps that exit for as long as it exists.
+  panics: true,
+  podCopies: true,
+  prepared: false,
+  protection: true,
+  refusals: true,
+  restart: false,
+  restore: false,
+  restoreAsked: false,
+  restoreProgress: false,
+  retained: true,
+  schedules: true,
+  services: true,
+  settings: true,
+  snapshotAgents: false,
+  sourceObjects: false,
+  standby: false,
+  storeCheck: false,
+  successor: false,
+  taken: true,
+  tasks: false,
   // Changes of other nodes than those of members show with the next full reconcile.
-  'usableZones',
+  usableZones: true,
+  versionSnapshot: false,
+  waitsForRestartSlot: false,
+  waitsForTurn: false,
   // Large values change the size of the database, which ends the idle period.
-  'wal',
+  wal: true,
   // The next full reconcile counts them again, and always before a member restarts for them.
-  'watches',
-]);
+  watches: true,
+};
 
 /** Whether every change to this observation would be noticed. No watch reports a Pod or a Service without labels. */
 const isFullyWatched = ({ observed: o, reads }: Observation): boolean =>
-  Object.keys(o).every((field) => watchedFields.has(field)) &&
+  Object.entries(watchedFields).every(([field, isWatched]) => isWatched || !Object.hasOwn(o, field)) &&
   o.services.length === reads.services.length &&
   Object.values(reads.foundPods).every((pod) => pod === 'gone');
 

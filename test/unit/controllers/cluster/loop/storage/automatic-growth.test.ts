@@ -192,3 +192,13 @@ test.each([null, '3Gi'])('with maxSize %s, a restore after the loss of all PVCs 
   });
   await expectSize(env, 4);
 });
+
+test('a cluster is idle again after its volumes have grown', async () => {
+  const env = await begin();
+  await fill(env, 0.35);
+  await settle(env);
+  await expectSize(env, 4);
+  const operator = new TestOperator(env, undefined, { hears: true });
+  for (let n = 0; n < 3; n += 1) await operator.pass();
+  expect(operator.memory.beginHealthProbe('prod/shop', env.now)?.observed.grownSize).toBe('4Gi');
+});
