@@ -1,5 +1,5 @@
 // Keeps watches open, and tells when an object changes. The watcher keeps no objects: its listener reads them.
-// Silence means "no change" only while all watches are open and had recent news: see alive().
+// Silence means "no change" only while all watches are open or resume, and had recent news: see alive().
 import { KubeError } from '../errors.ts';
 import { backOffMs, type BackOff } from '../values/backoff.ts';
 import { sleepOnClock, type Clock } from './clock.ts';
@@ -41,8 +41,16 @@ const forbiddenBackOff: BackOff = { firstMs: 1_000, maxMs: 600_000 };
 /** A watch counts as alive for this long after its last event. An open watch sends something about every 60 s. */
 const maxSilenceMs = 90_000;
 
+/**
+ * A watch that the server has ended counts as alive for this long while it resumes. It misses no change, and only
+ * reports one later.
+ */
+const maxResumeMs = 2_000;
+
 interface WatchState extends WatchTarget {
   open: boolean;
+  /** When the last watch ended, on the clock. Undefined unless the next one continues it without a gap. */
+  endedAt: number | undefined;
   /** Time of the last event, on the clock. */
   lastActivityAt: number | undefined;
   broken: boolean;
@@ -70,6 +78,7 @@ export class Watcher {
     this.#watches = options.watches.map((watched) => ({
       ...watched,
       open: false,
+      endedAt: undefined,
       lastActivityAt: undefined,
       broken: false,
       resourceVersion: undefined,
@@ -85,14 +94,23 @@ export class Watcher {
     await Promise.all(this.#watches.map((watch) => this.#keepOpen(watch, signal)));
   }
 
-  /** True if all watches are open and had an event in the last 90 s. A change would have arrived by now. */
+  /** True if all watches are alive, apart from optional ones that are forbidden. A change would have arrived by now. */
   alive(): boolean {
-    const since = this.#options.clock.now() - maxSilenceMs;
     return this.#watches.every(
-      ({ open, lastActivityAt, optional, denied }) =>
-        (optional === true && denied !== undefined) ||
-        (open && lastActivityAt !== undefined && lastActivityAt >= since),
+      (watch) => (watch.optional === true && watch.denied !== undefined) || this.#isAlive(watch),
     );
+  }
+
+  /** True if the watches of this kind are alive. A forbidden one is not. */
+  reports(kind: Kind<KubeObject>): boolean {
+    const watches = this.#watches.filter((watch) => watch.kind === kind);
+    return watches.length > 0 && watches.every((watch) => this.#isAlive(watch));
+  }
+
+  /** Whether the watch is open or resumes, and had an event in the last 90 s. */
+  #isAlive({ open, endedAt = -Infinity, lastActivityAt = -Infinity }: WatchState): boolean {
+    const now = this.#options.clock.now();
+    return (open || now - endedAt <= maxResumeMs) && now - lastActivityAt <= maxSilenceMs;
   }
 
   /** The answer of the server if it forbids a necessary watch. */
@@ -115,6 +133,7 @@ export class Watcher {
       const openedAt = clock.now();
       try {
         await this.#watchOnce(watch, signal);
+        watch.endedAt = watch.open && !watch.isListing && !signal.aborted ? clock.now() : undefined;
         // The server ends each watch after minutes. Without this delay, a watch that ends at once would make a busy
         // loop.
         if (clock.now() - openedAt >= watchBackOff.firstMs) continue;
@@ -140,6 +159,7 @@ export class Watcher {
     watch.denied = error instanceof KubeError && code === 'Forbidden' ? error.message : undefined;
     watch.denials = wasDenied ? watch.denials + 1 : 1;
     watch.broken = true;
+    watch.endedAt = undefined;
     return !(watch.optional === true && wasDenied && code === 'Forbidden');
   }
 

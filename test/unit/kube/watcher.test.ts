@@ -1,4 +1,5 @@
 // The watcher on the fake apiserver and a clock that stands still.
+import { once } from 'node:events';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { Watcher } from '../../../src/kube/watcher.ts';
@@ -193,6 +194,34 @@ describe('the watcher', () => {
     expect(watcher.alive()).toBe(false);
     await clock.advance(500);
     expect(watcher.alive()).toBe(true);
+  });
+
+  test.each([
+    ['stays alive for 2 s while a watch resumes', true],
+    ['is not alive while a watch that has only listed begins again', false],
+  ])('%s', async (_, hasVersion) => {
+    const { clock, kube, watcher } = await start();
+    if (hasVersion) kube.bookmark();
+    await clock.advance(60_000);
+    // The server does not answer the next watch.
+    kube.watch = async function* (__, { signal }) {
+      await once(signal, 'abort');
+      yield* [];
+    };
+    kube.endWatches();
+    await flushTasks();
+    await clock.advance(2_000);
+    expect(watcher.alive()).toBe(hasVersion);
+    await clock.advance(1);
+    expect(watcher.alive()).toBe(false);
+  });
+
+  test('reports no changes of a kind that is forbidden or not watched', async () => {
+    const { kube, watcher } = await start([configMapKind], { optional: true });
+    expect([watcher.reports(configMapKind), watcher.reports(podKind)]).toEqual([true, false]);
+    kube.endWatches(new KubeError('Forbidden', 'no role'));
+    await flushTasks();
+    expect([watcher.alive(), watcher.reports(configMapKind)]).toEqual([true, false]);
   });
 
   test('is not alive before its watches are open', () => {
