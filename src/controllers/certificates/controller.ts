@@ -3,24 +3,22 @@
 import { connect } from 'node:tls';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
 import { probeTLS } from '../../etcd/tls-probe.ts';
-import type { KubeObject } from '../../kube/objects.ts';
 import { objectKeyOf, watchScopesOf, startLoop, type Controller, type ControllerLoop } from '../runtime/loop.ts';
 import { clockOf, type ControllerOptions } from '../runtime/options.ts';
 import { isRelevantOperationChange, OpenOperations } from '../shared/open-operations.ts';
 import { isObjectOfKind, createReconcilePorts } from '../runtime/generic-controller.ts';
 import { createSecretPoller } from './secret-poller.ts';
 import { reconcileCertificates, type CertificatePorts } from './reconcile.ts';
+import { ClusterChangeFilter } from './watch-filter.ts';
 
 export interface CertificateOptions extends ControllerOptions {
   /** The DNS domain of the operator, for clusters that have none yet. */
   readonly domain: string;
 }
 
-const hasTLS = (object: KubeObject): boolean =>
-  isObjectOfKind(etcdClusters, object) && (object.spec.tls !== undefined || object.status?.tls !== undefined);
-
 export function startCertificateController(options: CertificateOptions): Controller {
   const operations = new OpenOperations(() => loop.isWatching());
+  const filter = new ClusterChangeFilter();
   const loop: ControllerLoop = startLoop(options, {
     subject: 'certificates',
     // The status of a cluster changes with its members. So the operator sees here when they trust another CA.
@@ -34,12 +32,13 @@ export function startCertificateController(options: CertificateOptions): Control
         if (isRelevantOperationChange(object, change))
           changed(`${object.metadata?.namespace ?? ''}/${object.spec.clusterName}`);
       } else if (change === 'DELETED') operations.forget(objectKeyOf(object));
-      if (hasTLS(object)) changed(objectKeyOf(object));
+      if (isObjectOfKind(etcdClusters, object) && filter.recordEvent(object, change)) changed(objectKeyOf(object));
     },
     onGap: () => operations.clear(),
     onLeft(key) {
       operations.forget(key);
       poller.forget(key);
+      filter.recordObservation(key, undefined);
       ports.sources.last.delete(key);
     },
     reconcile: (key) => poller.pollOrReconcile(key),
@@ -59,7 +58,7 @@ export function startCertificateController(options: CertificateOptions): Control
   const poller = createSecretPoller({
     ...ports.sources,
     later: loop.later,
-    reconcile: (key) => reconcileCertificates(ports, key),
+    reconcile: (key) => reconcileCertificates({ ...ports, onObserved: (o) => filter.recordObservation(key, o) }, key),
   });
   const changed = (key: string): void => {
     poller.forget(key);

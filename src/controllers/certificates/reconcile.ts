@@ -21,7 +21,10 @@ import { certificateDurationMs } from './assess.ts';
 import { planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
 import { tlsSides, type TlsSide } from './wanted.ts';
 
-export type CertificatePorts = ReconcilePorts<CertificateSources>;
+export interface CertificatePorts extends ReconcilePorts<CertificateSources> {
+  /** Undefined: the cluster does not exist, or needs no certificates. */
+  readonly onObserved?: (o: ObservedCertificates | undefined) => void;
+}
 
 /**
  * Time between idle reconciles of certificates. Certificates are renewed weeks before they expire, but a person can
@@ -49,6 +52,7 @@ export async function reconcileCertificates(ports: CertificatePorts, key: string
   const seen = await observeCertificates(ports.sources, { namespace, name }).catch((error: unknown) =>
     reportRefusal(ports, { namespace, name }, error),
   );
+  ports.onObserved?.(seen?.observed);
   if (seen === undefined) return undefined;
   try {
     if (!(await actOnCertificates(ports, seen))) {
