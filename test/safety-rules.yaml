@@ -411,6 +411,11 @@ test/unit/controllers/cluster/plan.test.ts:
 test/unit/controllers/cluster/loop/operator/reused-reads.test.ts:
   - kinds that an observation has reused are read again before an act
   - no read is reused while a policy hides an object from the watch
+  - after an act, the kinds that it has written are read again without a watch event
+test/unit/controllers/cluster/observe/shared-nodes.test.ts:
+  - a Node is reused for more than 2 s only while its watch is alive and has had no gap
+test/unit/controllers/certificates/watch-filter.test.ts:
+  - the PVC of a new member becomes an owner of the CAs without a wait for the periodic reconcile
 test/unit/controllers/cluster/reconcile.test.ts:
   - 'an act needs live reads: a remembered view is good enough to stay settled only'
   - a step that cannot be undone needs consistent lists

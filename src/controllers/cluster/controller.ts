@@ -79,7 +79,7 @@ const backOff: BackOff = { firstMs: 250, maxMs: 30_000 };
 
 export function startClusterController(options: ClusterControllerOptions): ClusterController {
   const inaccessible = new InaccessibleClusters(options);
-  const memory = new ClusterMemory(() => loop.isWatching(), options.budgets);
+  const memory = new ClusterMemory((kind) => loop.isWatching(kind), options.budgets);
   const limit = new ClusterLimit(options.budgets.limits.clusters);
   const { shards = unsharded } = options;
   const clock = clockOf(options);

@@ -3,7 +3,7 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { KubeError } from '../../errors.ts';
 import type { MemberTarget } from '../../etcd/endpoint.ts';
-import type { Kind, KubeObject } from '../../kube/objects.ts';
+import { endpointSliceKind, nodeKind, podKind, type Kind, type KubeObject } from '../../kube/objects.ts';
 import { readMonotonic, steadyClockOf, type WallClock } from '../../kube/operator-clock.ts';
 import { createNamespaceBudgets } from '../runtime/budgets.ts';
 import type { ObservationAges } from '../../kube/sharding/observation-ages.ts';
@@ -27,8 +27,12 @@ import type { Plan } from './plan.ts';
 import { WatchedSchedules } from './schedules-watch.ts';
 import { compressReads } from './scheduling/compressed-reads.ts';
 import { MemoryBudget } from './scheduling/memory-budget.ts';
+import { announcedEndOf } from './scheduling/requeue.ts';
 import type { Step } from './steps/step.ts';
 import { WatchedUsers } from './users-watch.ts';
+
+/** Whether all watches, or those of this kind, are alive. Then without an event, nothing has changed. */
+type WatchesAlive = (kind?: Kind<KubeObject>) => boolean;
 
 interface ClusterEntry {
   /** All times of this entry are readings of the monotonic clock plus this. */
@@ -36,6 +40,8 @@ interface ClusterEntry {
   reads?: KubeReads | undefined;
   /** When an observation last read all objects. */
   readAt?: number;
+  /** When the wait of the last plan ends. An act is likely then, so cached reads would cost a second observation. */
+  waitEndsAt?: number | undefined;
   observed?: Observed;
   /** The members that the last observation has asked. */
   asked?: readonly MemberTarget[];
@@ -62,16 +68,15 @@ interface ClusterEntry {
  */
 export class ClusterMemory {
   readonly #entries = new Map<string, ClusterEntry>();
-  readonly #watchesAlive: () => boolean;
+  readonly #watchesAlive: WatchesAlive;
   readonly #budget: MemoryBudget;
   readonly schedules = new WatchedSchedules();
-  readonly nodes = new NodeCache();
+  readonly nodes = new NodeCache(() => this.#watchesAlive(nodeKind));
   readonly zones = new WatchedZones();
   readonly users = new WatchedUsers();
   readonly operations = new OpenOperations(() => this.#watchesAlive());
 
-  /** `watchesAlive`: every watch has sent something in the last 90 s. So without an event, nothing has changed. */
-  constructor(watchesAlive: () => boolean, budgets = createNamespaceBudgets()) {
+  constructor(watchesAlive: WatchesAlive, budgets = createNamespaceBudgets()) {
     this.#watchesAlive = watchesAlive;
     this.#budget = new MemoryBudget(budgets);
   }
@@ -140,10 +145,10 @@ export class ClusterMemory {
     if (until !== undefined && entry.reads !== undefined) entry.reads = compressReads(entry.reads);
   }
 
-  /** The cached reads, or those of the unchanged kinds. None if a watch is down or they are stale. */
+  /** The cached reads, or those of the unchanged kinds. None if a watch is down, they are stale, or an act is due. */
   #reusableReads(entry: ClusterEntry, now: number): Pick<ObservationContext, 'reads' | 'reused'> {
-    const { reads, unchanged: kinds, readAt = 0 } = entry;
-    if (reads === undefined || !this.#watchesAlive() || hasStaleReads(entry, now)) return {};
+    const { reads, unchanged: kinds, readAt = 0, waitEndsAt = Infinity } = entry;
+    if (reads === undefined || !this.#watchesAlive() || hasStaleReads(entry, now) || now >= waitEndsAt) return {};
     if (kinds.length === reusableKinds.length) return { reads };
     return now - readAt < partialReuseMs ? { reused: { reads, kinds } } : {};
   }
@@ -245,6 +250,7 @@ export class ClusterMemory {
    */
   recordGap(listsNodesAgain = false): void {
     if (listsNodesAgain) this.zones.clear();
+    this.nodes.clear();
     this.operations.clear();
     for (const entry of this.#entries.values()) invalidateReads(entry);
   }
@@ -272,19 +278,22 @@ export class ClusterMemory {
     entry.writtenVersion = written.metadata?.resourceVersion;
   }
 
-  /** Records the steps of an act before they run. */
+  /**
+   * Records the steps of an act before they run. The next observation lists Pods and EndpointSlices, whatever the act
+   * writes. So it also reuses nothing that this one has read from etcd.
+   */
   recordAct(key: string, o: Observed, steps: readonly Step[]): void {
-    this.#entry(key).leadershipMoves.record(o, steps);
+    const entry = this.#entry(key);
+    entry.leadershipMoves.record(o, steps);
+    for (const kind of [podKind, endpointSliceKind]) invalidateReads(entry, kind);
   }
 
-  /** Clears the failure state after a successful reconcile. Drops the cached reads after an act. */
+  /** Clears the failure state after a successful reconcile, and caches its reads. */
   recordSuccess(key: string, observation: Observation, plan: Plan): void {
     const entry = this.#entry(key);
     entry.attempts.recordSuccess(plan);
-    entry.reads =
-      plan.kind === 'act' || entry.unchanged.length === 0
-        ? undefined
-        : (entry.reads ?? this.#cacheable(key, observation.reads));
+    entry.waitEndsAt = announcedEndOf(observation.observed, plan);
+    entry.reads = entry.unchanged.length === 0 ? undefined : (entry.reads ?? this.#cacheable(key, observation.reads));
   }
 
   /** Undefined if no watch would tell that the reads are outdated, or if they exceed the memory budget. */
@@ -303,7 +312,8 @@ export class ClusterMemory {
 
 /** Follows a step of the clock. That ends an idle period, because a maintenance window can be open now. */
 function shiftTimes(entry: ClusterEntry, ms: number): void {
-  const { readAt, earlier, observed } = entry;
+  const { readAt, waitEndsAt, earlier, observed } = entry;
+  if (waitEndsAt !== undefined) entry.waitEndsAt = waitEndsAt + ms;
   if (readAt !== undefined) entry.readAt = readAt + ms;
   if (earlier !== undefined) entry.earlier = shiftEarlierObservation(earlier, ms);
   if (observed !== undefined) entry.observed = shiftObservation(observed, ms);

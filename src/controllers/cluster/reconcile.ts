@@ -1,13 +1,12 @@
 // One reconcile of one cluster: observe → plan → report → act. The operator writes the status before it acts, under the
 // resourceVersion that it has read. If two operators decide the same, one of them gets a Conflict and does not act.
 import { etcdClusters } from '../../crd/kinds.ts';
-import { natureOf } from '../../crd/reasons.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
 import { dispositionOf, EtcdError, KubeError, OutdatedCRDError, ValueRefusedError } from '../../errors.ts';
 import type { EventContent } from '../../kube/events.ts';
+import { reportingWrites } from '../../kube/reporting-writes.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
 import { splitKey } from '../../values/object-key.ts';
-import { parseTimeMs } from '../../values/time.ts';
 import { observeAgainMs } from '../runtime/generic-controller.ts';
 import { outdatedCRDEvent, writeStatus } from '../runtime/status.ts';
 import { clusterName } from './assess/identity.ts';
@@ -28,6 +27,7 @@ import { clusterStatusOf } from './report/status.ts';
 import { reportMissingPermission, reportTooManyObjects } from './report/unobserved.ts';
 import { stepsOf } from './rules/shared/rule.ts';
 import { healthProbeIntervalMs, idleUntil } from './scheduling/idle.ts';
+import { requeueDelayMs, settledRequeueMs } from './scheduling/requeue.ts';
 import { isIrreversibleStep, recordsEvent, type Step } from './steps/step.ts';
 
 /** The dependencies of a reconcile: what it reads from, acts through, remembers in and reports to. */
@@ -73,7 +73,7 @@ async function fullReconcile(ports: Ports, key: string): Promise<void> {
     if (bug !== undefined) throw bug;
     if (decided.kind === 'act') {
       ports.memory.recordAct(key, reported.observed, decided.steps);
-      await executePlan(ports.actors, ports.memory.attemptsOf(key), reported.observed, decided).catch(
+      await executePlan(invalidatingActors(ports, key), ports.memory.attemptsOf(key), reported.observed, decided).catch(
         async (error: unknown) => {
           await actQuietly(ports, key, reported, decided);
           throw error;
@@ -83,12 +83,18 @@ async function fullReconcile(ports: Ports, key: string): Promise<void> {
     const quietMs = decided.kind === 'act' ? settledRequeueMs : await actQuietly(ports, key, reported, decided);
     ports.memory.recordSuccess(key, observation, decided);
     if (reported === observation) ports.memory.setIdleUntil(key, idleUntil(observation));
-    ports.later(key, Math.min(quietMs, requeueDelayMs(observation, decided)));
+    ports.later(key, Math.min(quietMs, requeueDelayMs(observation, decided, ports.sources.now())));
   } catch (error) {
     ports.memory.recordChange(key, undefined);
     handleFailure(ports, key, attemptOf(observation.observed, decided, ports.sources.now()), error);
   }
 }
+
+/** The actors, whose writes invalidate the cached reads of their kind: the watch reports them only later. */
+const invalidatingActors = ({ actors, memory }: Ports, key: string): Actors => ({
+  ...actors,
+  kube: reportingWrites(actors.kube, (kind) => memory.recordChange(key, undefined, kind)),
+});
 
 /**
  * Executes the quiet act, if any. Its failure does not end the reconcile. Resolves to the time until the next one.
@@ -294,23 +300,4 @@ function handleFailure(ports: Ports, key: string, attempt: Attempt, error: unkno
   if (next === 'observeAgain' || (next === 'retry' && error instanceof EtcdError))
     return ports.later(key, Math.min(settledRequeueMs, Math.max(observeAgainMs, failingMs / 20)));
   throw error;
-}
-
-/** The shortest requeue delay of a cluster that waits, unless the spec asks for that wait. */
-const minRequeueMs = 250;
-/** The requeue delay of a settled cluster, and the upper bound of that of a waiting one. */
-const settledRequeueMs = 5_000;
-
-/**
- * The time until the next reconcile. The longer the same wait lasts, the rarer the observations. Changes in Kubernetes
- * start a reconcile at once, through the watches.
- */
-function requeueDelayMs({ observed }: Observation, decided: Plan): number {
-  if (decided.kind === 'act') return 0;
-  if (decided.kind !== 'wait') return settledRequeueMs;
-  if (natureOf(decided.reason) === 'purpose')
-    return Math.min(settledRequeueMs, Math.max(0, (decided.until ?? Infinity) - observed.now));
-  const before = observed.cluster.status?.plan;
-  const since = before?.reason === decided.reason ? parseTimeMs(before.sinceTime) : observed.now;
-  return Math.min(settledRequeueMs, Math.max(minRequeueMs, (observed.now - since) / 20));
 }

@@ -23,8 +23,8 @@ export interface Controller {
   readonly stuck: () => string | undefined;
   /** Which necessary permission is missing, for the readiness probe. Undefined: all are there. */
   readonly denied: () => string | undefined;
-  /** Whether silence can be trusted: every watch is open and was heard lately. */
-  readonly isWatching: () => boolean;
+  /** Whether silence can be trusted: every watch is alive. With a kind, only its watches count, and none is forbidden. */
+  readonly isWatching: (kind?: WatchTarget['kind']) => boolean;
   /** Resolves when the running reconciles have ended. */
   readonly stop: () => Promise<void>;
 }
@@ -222,7 +222,7 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Cont
     later: (key, ms) => queue.enqueueAfter(key, ms),
     size: () => queue.size(),
     isCatchingUp: () => parked.isCatchingUp(),
-    isWatching: () => watcher.alive(),
+    isWatching: (kind) => (kind === undefined ? watcher.alive() : watcher.reports(kind)),
     stuck: () => findStuckReconcile(subject, reconciles),
     denied: () => watcher.denied(),
     async stop() {

@@ -327,12 +327,11 @@ export class FakeEtcd implements Etcd {
     this.space.disarm(this.#votingMember(at), alarm);
   }
 
-  async metrics(at: Endpoint): Promise<MemberMetrics> {
+  async metrics(at: Endpoint, only?: 'withoutVersion'): Promise<MemberMetrics> {
     const run = this.#process(at);
-    return metricsOf(
-      run,
-      this.#raft.connected(run).filter(({ host }) => this.#raft.canDial(run.host, host)),
-    );
+    const connected = this.#raft.connected(run).filter(({ host }) => this.#raft.canDial(run.host, host));
+    const { clusterVersion, ...metrics } = metricsOf(run, connected);
+    return only === undefined && clusterVersion !== undefined ? { ...metrics, clusterVersion } : metrics;
   }
 
   async enableDowngrade(at: Endpoint, version: string): Promise<void> {

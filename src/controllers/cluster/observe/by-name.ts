@@ -154,11 +154,10 @@ export async function observeVersionSnapshot(
 export async function observeNamespace(
   kube: Kube,
   { metadata, status }: EtcdCluster,
-  parts: readonly KubeObject[],
+  isLosing: boolean,
   wasRefused: boolean,
 ): Promise<Pick<Observed, 'isNamespaceEnding'>> {
   const { kind, reason } = status?.plan ?? {};
-  const isLosing = parts.some((part) => part.metadata?.deletionTimestamp !== undefined);
   const isInDoubt = wasRefused || isLosing || kind === 'Stalled' || reason === 'NamespaceDeleting';
   return isInDoubt && (await isNamespaceBeingDeleted(kube, metadata?.namespace ?? ''))
     ? { isNamespaceEnding: true }

@@ -45,17 +45,18 @@ export async function observeEtcd(etcd: Etcd, asked: readonly MemberTarget[], wa
  * Adds metrics of each voter, such as its connections, and why a member answers no client. A page of metrics is long,
  * so this is not for every observation.
  */
-export async function withMetrics(etcd: Etcd, asked: readonly MemberTarget[], reads: EtcdReads): Promise<EtcdReads> {
+export async function withMetrics(
+  etcd: Etcd,
+  asked: readonly MemberTarget[],
+  reads: EtcdReads,
+  only?: 'withoutVersion',
+): Promise<EtcdReads> {
   const answers = await Promise.all(
     asked.map(async (a) => {
       const answer = reads.answers[a.name];
       if (answer === undefined || (answer.reachable && answer.isLearner)) return {};
       const more = answer.reachable
-        ? await fetchMetrics(
-            etcd,
-            toEtcdEndpoint(a),
-            answer.slow && reads.membership.known ? 'withoutVersion' : undefined,
-          )
+        ? await fetchMetrics(etcd, toEtcdEndpoint(a), answer.slow && reads.membership.known ? 'withoutVersion' : only)
         : await fetchSilenceCause(etcd, a, answer);
       return { [a.name]: { ...answer, ...more } };
     }),

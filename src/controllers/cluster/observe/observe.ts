@@ -62,12 +62,15 @@ import { observeCreationSlot } from './creation-slot.ts';
 import {
   relatedToRead,
   claimsToFind,
+  hasUnplannedDeletion,
   isBootstrapSlow,
   logsToRead,
   membersToQuery,
+  needsClusterVersion,
   needsPeerConnections,
   podsToFind,
   servicesToFind,
+  type MetricsInputs,
 } from './what-to-read.ts';
 import { claimFacts } from '../observed/claim.ts';
 import { grownSizeOf } from '../observed/grown-size.ts';
@@ -167,7 +170,7 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, context: 
     observeEtcd(etcd, asked, sources.waitedMs),
     observeVersionSnapshot(kube, labelled.cluster),
     observeRestore(kube, agents, labelled.cluster, now()),
-    observeNamespace(kube, labelled.cluster, [...labelled.pods, ...labelled.claims], isActRefused(context)),
+    observeNamespace(kube, labelled.cluster, hasUnplannedDeletion(labelled), isActRefused(context)),
     observeCRD(kube, labelled.cluster),
     observeOperatorSecret(sources, presumed, labelled, context),
     observeStandby(sources, presumed, labelled, context),
@@ -224,10 +227,11 @@ function withNeededMetrics(
   asked: readonly MemberTarget[],
   answers: EtcdReads,
   cluster: EtcdCluster,
-  soFar: Parameters<typeof needsPeerConnections>[0] & Pick<Observed, 'membership'>,
+  soFar: MetricsInputs & Pick<Observed, 'membership'>,
 ): EtcdReads | Promise<EtcdReads> {
   if (isBootstrapSlow(cluster, now())) return withEmptyLogs(etcd, asked, answers);
-  return needsPeerConnections(soFar) || needsRaftMetrics(soFar) ? withMetrics(etcd, asked, answers) : answers;
+  if (!needsPeerConnections(soFar) && !needsRaftMetrics(soFar)) return answers;
+  return withMetrics(etcd, asked, answers, needsClusterVersion(soFar) ? undefined : 'withoutVersion');
 }
 
 /**

@@ -15,6 +15,7 @@ import { healthyVoters, voterCount } from '../assess/members.ts';
 import { isRolling } from '../assess/outdated.ts';
 import { readAllowanceMs } from '../assess/storage/space.ts';
 import { isVolumeTooSmall, nodeLabelsInSpec } from '../assess/storage/volumes.ts';
+import { upgradePath, versionsOf } from '../assess/versions/upgrade-path.ts';
 import { acceptedTasks } from '../assess/wanted.ts';
 import { etcdContainerName } from '../desired/container.ts';
 import { memberHost, type ClusterName } from '../desired/names.ts';
@@ -30,7 +31,7 @@ import type { Observed } from '../observed/observed.ts';
 import { type OpenOperationTask } from '../observed/operation.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
 import { isActOrPatchRefused } from '../observed/refusals.ts';
-import { hasTimerOfKind } from '../observed/timers.ts';
+import { hasTimerLasted, hasTimerOfKind, timer, timerStartedAt } from '../observed/timers.ts';
 import type { LogsToRead, RelatedToRead } from './by-name.ts';
 import type { EtcdReads } from './etcd-reads.ts';
 import {
@@ -201,6 +202,15 @@ const volumesWithoutClaim = (reads: LabelledObjects): readonly (string | undefin
 const wasScheduled = ({ status }: EtcdCluster): boolean =>
   status?.conditions?.some(({ type }) => type === 'BackedUp') === true;
 
+/** Whether a Pod or PVC is being deleted, other than for a restart or removal by the operator. */
+export function hasUnplannedDeletion(reads: LabelledObjects): boolean {
+  const isDeleting = ({ metadata }: Pod | Claim): boolean => metadata?.deletionTimestamp !== undefined;
+  const isRemoved = (part: Pod | Claim): boolean =>
+    latchOf(findMemberClaim(reads, memberNameOfObject(part)) ?? part).removed !== undefined;
+  const pods = reads.pods.filter((pod) => isDeleting(pod) && podFacts(pod).stoppingSince === undefined);
+  return ![...pods, ...reads.claims.filter(isDeleting)].every(isRemoved);
+}
+
 /** The containers of image check Pods whose logs no earlier observation has read. */
 export const logsToRead = (reads: KubeReads, last: Observed | undefined): readonly LogsToRead[] =>
   reads.imagePods.map((pod) => {
@@ -255,6 +265,10 @@ function membersWithoutClaim(cluster: ClusterName, reads: KubeReads, { membershi
   );
 }
 
+/** What an observation knows before it fetches the metrics of the members. */
+export type MetricsInputs = Parameters<typeof isRolling>[0] &
+  Pick<Observed, 'now' | 'nodes' | 'earlier' | 'refusals' | 'tasks'>;
+
 /**
  * Whether this observation needs the connections between members. Each voter sends them in a long page of metrics, so
  * the operator asks only when a decision can depend on them:
@@ -263,12 +277,15 @@ function membersWithoutClaim(cluster: ClusterName, reads: KubeReads, { membershi
  * - the leader takes a healthy member for disconnected, or etcd refused the last change, which can have the same cause,
  * - a member that runs is silent, or databases are to be compacted.
  */
-export function needsPeerConnections(
-  o: Parameters<typeof isRolling>[0] & Pick<Observed, 'nodes' | 'earlier' | 'refusals' | 'tasks'>,
-): boolean {
-  if (isActOrPatchRefused(o) || hasTimerOfKind(o, 'apart', 'uncompared', 'unserved') || isRolling(o)) return true;
+export function needsPeerConnections(o: MetricsInputs): boolean {
+  if (isActOrPatchRefused(o) || hasTimerOfKind(o, 'apart', 'uncompared')) return true;
   if (acceptedTasks(o, 'ReplaceMember').length > 0 || acceptedTasks(o, 'CheckPerformance').some(hasFaults)) return true;
-  if (mayNeedSpace(o) || o.members.some(isSilentProcess)) return true;
+  if (mayNeedSpace(o)) return true;
+  if (awaitsRestartedPod(o)) return false;
+  return o.members.some(isSilentProcess) || hasTimerOfKind(o, 'unserved') || isRolling(o) || mayChangeVoters(o);
+}
+
+function mayChangeVoters(o: MetricsInputs): boolean {
   const voters = o.members.filter((m) => m.listed?.isLearner === false || (m.answer.reachable && !m.answer.isLearner));
   const joining = o.members.some((m) => m.listed?.isLearner === true && m.answer.reachable);
   return (
@@ -277,6 +294,36 @@ export function needsPeerConnections(
     voters.some((m) => !('announcing' in m.answer) && mayBeDownOrLeaving(o, m))
   );
 }
+
+/**
+ * Whether a rollout has just stopped a member, and waits for Kubernetes to end its Pod or to start the next one. While
+ * all other members serve, none of them stops or leaves before that. Not for a member that was down before: the time
+ * until its replacement runs only while the others report their connections.
+ */
+function awaitsRestartedPod(o: MetricsInputs): boolean {
+  const { spec, status } = o.cluster;
+  const restarted = o.members.find(({ name }) => name === status?.rollout?.member);
+  if (restarted?.pod === undefined || o.members.length !== spec.size || needsClusterVersion(o)) return false;
+  const { pod, claim, latch } = restarted;
+  const since = pod.deleting ? pod.stoppingSince : pod.container.state === 'pending' ? pod.createdAt : undefined;
+  const serves = (m: ObservedMember): boolean =>
+    !mayBeDownOrLeaving(o, m) && m.pod?.ready === true && timerStartedAt(o, timer('unserved', m, true)) === undefined;
+  return (
+    since !== undefined &&
+    timeSince(o.now, since) < startingPeriodMs &&
+    !hasTimerLasted(o, timer('down', restarted), startingPeriodMs) &&
+    claim?.deleting === false &&
+    latch.removed === undefined &&
+    o.members.every((m) => m === restarted || serves(m))
+  );
+}
+
+/**
+ * Whether a decision can depend on the cluster version: the version changes, as planned or not. With TLS, that page
+ * costs a handshake with each member.
+ */
+export const needsClusterVersion = (o: Pick<Observed, 'cluster' | 'members'>): boolean =>
+  upgradePath(o) !== undefined || o.members.some((m) => new Set(versionsOf(m)).size > 1);
 
 const hasFaults = ({ spec }: OpenOperationTask): boolean => checkRequestOf(spec).faults.length > 0;
 

@@ -90,7 +90,7 @@ export type MemberAnswer =
       readonly activePeers?: readonly string[];
       /** By peer (hex): the number of probe results that etcd has read. See assess/connections.ts. */
       readonly probes?: Readonly<Record<string, number>>;
-      /** X.Y. The leader raises it after all members run that version. Read with `activePeers`. */
+      /** X.Y. The leader raises it after all members run that version. Read only while the version changes. */
       readonly clusterVersion?: string;
       /** Number of raft snapshots that this process has written. Read with `activePeers`. */
       readonly raftSnapshots?: number;

@@ -7,7 +7,7 @@ import { EtcdError, KubeError } from '../../../../src/errors.ts';
 import { claimKind, podKind } from '../../../../src/kube/objects.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator, type WriteInterceptor } from '../../../support/loop/loop.ts';
-import { now, observed, withSpec } from '../../../support/builders/observed.ts';
+import { now, observed } from '../../../support/builders/observed.ts';
 
 const statusOf = async (env: TestEnv) => (await env.cluster()).status;
 const condition = async (env: TestEnv, type: string) =>
@@ -152,9 +152,9 @@ describe('the memory', () => {
     expect(memory.beginObservation('k', now).reads).toBeUndefined();
   });
 
-  test('is dropped after an act', () => {
+  test('is not used as a whole after an act', () => {
     const memory = new ClusterMemory(() => true);
-    pass(memory, { ...look, observed: observed(withSpec({ size: 5 })) });
+    pass(memory, look, () => memory.recordAct('k', look.observed, []));
     expect(memory.beginObservation('k', now).reads).toBeUndefined();
   });
 

@@ -1,4 +1,4 @@
-// Clusters share their reads of a node for a moment. The running controller must still see each change of it.
+// Clusters share their reads of a node. The running controller must still see each change of it.
 import { expect, test } from '@jest/globals';
 import { startClusterController } from '../../../../../src/controllers/cluster/controller.ts';
 import { nodeKind } from '../../../../../src/kube/objects.ts';

@@ -13,6 +13,7 @@ import {
 } from '../../../../../../src/kube/objects.ts';
 import { mutating } from '../../../../../support/fakes/admission.ts';
 import { createSettled, editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';
+import { untilSettled } from '../../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 
 const settled = new TestEnv();
@@ -79,6 +80,38 @@ test('an act follows a read of all kinds, and one observation of the members', a
   expect(await passAfter(serviceKind)).toEqual(expect.arrayContaining(allReads));
   expect((await env.cluster()).status?.plan?.kind).toBe('Act');
   expect(asked).toHaveLength(3);
+});
+
+test('after an act, the operator reads the Pods and the kinds that it has written, before any watch reports them', async () => {
+  const { env, passAfter, deleteService } = await start();
+  deleteService();
+  await passAfter(serviceKind);
+  expect((await passAfter()).filter((request) => allReads.includes(request))).toEqual(['list Pod', 'list Service']);
+  expect((await env.cluster()).status?.plan?.kind).toBe('Settled');
+});
+
+test('an act after an act follows a read of all kinds', async () => {
+  const { env, passAfter, deleteService } = await start();
+  await editSpec(env, { size: 5 });
+  deleteService();
+  const plans: (string | undefined)[] = [];
+  for (const kinds of [[etcdClusters, serviceKind], []]) {
+    expect(await passAfter(...kinds)).toEqual(expect.arrayContaining(allReads));
+    plans.push((await env.cluster()).status?.plan?.kind);
+  }
+  expect(plans).toEqual(['Act', 'Act']);
+});
+
+test.each([
+  ['by a rollout', false, (env: TestEnv) => editSpec(env, { etcd: { snapshotCount: 20_000 } })],
+  ['by a scale-down', false, (env: TestEnv) => env.resize(1)],
+  ['by others', true, (env: TestEnv) => env.deletePods()],
+])('Pods that are deleted %s lead to a read of the namespace: %s', async (_, isRead, change) => {
+  const env = new TestEnv(settled);
+  env.kube.used.clear();
+  await change(env);
+  await untilSettled(env, new TestOperator(env));
+  expect(env.kube.used.has('get Namespace')).toBe(isRead);
 });
 
 test('a change that no watch has reported yet stops an act', async () => {
