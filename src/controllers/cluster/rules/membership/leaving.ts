@@ -140,8 +140,8 @@ function departureRegardlessOfSpec(o: Observed, m: ObservedMember): Departure | 
 }
 
 /**
- * The departure of a voter that the operator has stopped, by the note on its PVC. The first reason can have ended with
- * the Pod, as an earlier spec does. Another member would then be chosen, or the PVC would get another retention.
+ * The departure of a voter that the operator has stopped, by the note on its PVC. It must not count as dead, which skips
+ * the wait for its clients. And if the first reason ends meanwhile, its PVC must not get another retention.
  */
 const notedDeparture = (o: Observed, { latch }: ObservedMember): Departure =>
   latch.removed === 'Scaled' ? surplusDeparture(o) : { kind: 'Replaced', why: 'its replacement is a voter' };

@@ -1,5 +1,6 @@
 // A leaving voter stops before its removal if that is safe, and comes back if the removal does not follow.
 import { expect, test } from '@jest/globals';
+import { etcdOperations } from '../../../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../../../src/errors.ts';
 import { claimKind, disruptionBudgetKind, podKind, type Pod } from '../../../../../../src/kube/objects.ts';
@@ -98,12 +99,16 @@ test('the removal waits until etcd has ended, and the next member stays out of t
   expect(operator.writes).toContain('removeMember');
 });
 
-test('a replacement stops the old member first, and raises no alarm', async () => {
-  const env = new TestEnv();
-  await createSettled(env, { size: 3 });
+async function askForReplacement(env: TestEnv): Promise<void> {
   const [member = ''] = await podNames(env);
   const clusterID = (await env.cluster()).status?.clusterID ?? '';
   await createOperation(env, 'replace', { type: 'ReplaceMember', clusterID, member });
+}
+
+test('a replacement stops the old member first, and raises no alarm', async () => {
+  const env = new TestEnv();
+  await createSettled(env, { size: 3 });
+  await askForReplacement(env);
   const operator = new TestOperator(env);
   const seen = new Set<string | undefined>();
   await reconcileUntil(env, withOperations(operator, new OperationControllerHarness(env)), async () => {
@@ -116,17 +121,20 @@ test('a replacement stops the old member first, and raises no alarm', async () =
   expect(operator.events.filter(({ type }) => type === 'Warning')).toEqual([]);
 });
 
-test('a member that is replaced for its volume keeps its reason when its Pod is gone', async () => {
+test('the PVC of a stopped member follows whenReplaced, also if the operation is deleted meanwhile', async () => {
+  const env = new TestEnv();
   const retention = { whenDeleted: 'Retain', whenScaled: 'Delete', whenReplaced: 'Retain' } as const;
-  const storage = { storageClassName: 'fast', updatePolicy: 'Replace' };
-  const env = await changed({ size: 3, storage: { retention } }, { storage });
+  await createSettled(env, { size: 3, storage: { retention } });
+  await askForReplacement(env);
   const operator = new TestOperator(env);
-  await untilSettled(env, operator);
-  const notes = (await listAll(env, claimKind)).flatMap(
-    ({ metadata }) => metadata?.annotations?.[annotations.removed] ?? [],
+  await reconcileUntil(env, withOperations(operator, new OperationControllerHarness(env)), async () =>
+    operator.writes.includes('evict Pod'),
   );
-  expect(notes).toEqual(['Replaced', 'Replaced', 'Replaced']);
-  expect(stopsAndRemovals(operator)).toEqual(notes.flatMap(() => stopThenRemoval));
+  const name = { ...at, name: 'replace' };
+  await env.others.delete(etcdOperations, name, (await env.others.get(etcdOperations, name)).metadata?.uid ?? '');
+  await untilSettled(env, operator);
+  const claims = await listAll(env, claimKind);
+  expect(claims.flatMap(({ metadata }) => metadata?.annotations?.[annotations.removed] ?? [])).toEqual(['Replaced']);
 });
 
 test('members in memory are removed while they run', async () => {
