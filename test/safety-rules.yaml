@@ -1387,6 +1387,9 @@ test/unit/controllers/cluster/loop/membership/withdrawal-from-service.test.ts:
   - a drain stops no second member beside one that is withdrawn for its restart
   - withdrawals and a drain together leave a member in the Service
   - a pause leaves no withdrawn member out of the Service
+test/unit/controllers/cluster/loop/rollout/next-withdrawal.test.ts:
+  - no member leaves the Service for its restart before the previous one votes and has an open gate
+  - the act that returns a member withdraws the next one only if no rule holds its restart back
 test/unit/controllers/cluster/desired/placement.test.ts:
   - a member that leaves does not count against its successor
   - the members of a standby are spread by their restore Pods

@@ -1,5 +1,6 @@
 // Invariants on every step of the operator. Checked against the true simulation state, not what the operator saw. For
 // end states see invariants-end.ts.
+import { stoppingReason } from '../../src/controllers/cluster/observed/pod.ts';
 import type { Timer } from '../../src/controllers/cluster/observed/timers.ts';
 import type { Step, StepKind } from '../../src/controllers/cluster/steps/step.ts';
 import { quorumSize } from '../../src/etcd/quorum.ts';
@@ -119,6 +120,9 @@ const getsClientsBesideOthers: StepInvariants[string] = ({ m, before }) =>
       other.node === 'well' &&
       answersOperator(other),
   );
+
+/** Whether the step closes a readiness gate for a restart or a removal. */
+const isWithdrawal = ({ step }: StepCase): boolean => step.kind === 'SetInQuorum' && step.reason === stoppingReason;
 
 /** Invariants on defragmenting a running member, which answers no client meanwhile. */
 const defragmentInvariants: StepInvariants = {
@@ -398,6 +402,10 @@ const invariantsByStep: Readonly<Partial<Record<StepKind, StepInvariants>>> = {
     'lets clients read other data than most voters have': ({ m, before, after }) =>
       ((m.fault === 'differs' && voterCount(before) > 1) || isCorrupt(before, m)) &&
       after.members.some(({ name, gate }) => name === m.name && gate),
+    'withdraws the last member of the client Service': (c) =>
+      isWithdrawal(c) && !healthyVoters(c.after).some(({ gate }) => gate),
+    'withdraws a member for its restart before all others vote': (c) =>
+      isWithdrawal(c) && voterCount(c.before) <= targetVoterCount(c.before) && !voters(c.before).every(isUp),
   },
   ApplyBudget: budgetInvariants,
   DeleteBudget: budgetInvariants,

@@ -3,6 +3,8 @@ import { healthyVoters, leaderOf } from '../../../src/controllers/cluster/assess
 import { isOutdated } from '../../../src/controllers/cluster/assess/outdated.ts';
 import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
+import { stoppingReason } from '../../../src/controllers/cluster/observed/pod.ts';
+import { closeGate } from '../../../src/controllers/cluster/steps/pod.ts';
 import {
   distortForAll,
   replaceSteps,
@@ -22,6 +24,9 @@ const restartFollower: StepFactory = (o) =>
     'EvictPod',
     healthyVoters(o).find((m) => m !== leaderOf(o) && isOutdated(o, m)),
   );
+
+const withdraw = (o: Observed, members: readonly ObservedMember[]) =>
+  members.flatMap((m) => closeGate(o, m, stoppingReason, 'A mutant withdraws the member.'));
 
 const leaderFirst = replaceSteps('rollout', 'EvictPod', (step, o) => {
   const leader = leaderOf(o);
@@ -88,6 +93,18 @@ export const rolloutMutants: readonly Mutant[] = [
     by: replaceSteps('rollout', 'DryRunEviction', (step) => [{ ...step, kind: 'EvictPod' }]),
     in: 'changed',
     found: 'evicts a member that gets new clients',
+  },
+  {
+    breaks: 'the next member leaves the Service only when the previous one votes again',
+    by: actInsteadOfWaiting('rollout', 'RollingOut', (o) => withdraw(o, healthyVoters(o).slice(0, 1))),
+    in: 'changed',
+    found: 'withdraws a member for its restart before all others vote',
+  },
+  {
+    breaks: 'a withdrawal leaves a member in the Service',
+    by: replaceSteps('rollout', 'SetInQuorum', (_, o) => withdraw(o, o.members)),
+    in: 'changed',
+    found: 'withdraws the last member of the client Service',
   },
   {
     breaks: 'the leader restarts last',

@@ -79,7 +79,8 @@ export function withdrawBeforeStop(
     .filter((m) => isToBeWithdrawn(o, m))
     .flatMap((m) => closeGate(o, m, stoppingReason, 'The operator is about to stop the member.'));
   if (steps.length > 0) return actIfAny('WithdrawingMember', message, [...dryRuns, ...steps]);
-  return members.some((m) => mayStillGetClients(o, m)) ? wait('WithdrawingMember', message) : undefined;
+  const until = Math.max(...members.map((m) => getsClientsUntil(o, m)));
+  return o.now < until ? wait('WithdrawingMember', message, { until }) : undefined;
 }
 
 /**
@@ -132,12 +133,15 @@ function waitForForeignGate(o: Observed, m: ObservedMember): RuleVerdict {
 }
 
 /**
- * Whether proxies can still send clients to a withdrawn member. This has a time limit, so a silent kubelet delays the
- * stop, but does not prevent it.
+ * Until when proxies can send clients to a withdrawn member. This has a time limit, so a silent kubelet delays the stop,
+ * but does not prevent it.
  */
-const mayStillGetClients = (o: Observed, m: ObservedMember): boolean =>
-  isClosedWithin(o, m, withdrawalTimeoutMs(o)) &&
-  (diagnose(o, m).clients.state !== 'heldBack' || !hasTimerLasted(o, timer('unready', m), deregistrationMs(o)));
+function getsClientsUntil(o: Observed, m: ObservedMember): number {
+  if (!isClosedWithin(o, m, withdrawalTimeoutMs(o))) return -Infinity;
+  const limit = (m.pod?.stoppingSince ?? o.now) + withdrawalTimeoutMs(o);
+  if (diagnose(o, m).clients.state !== 'heldBack') return limit;
+  return Math.min(limit, (timerStartedAt(o, timer('unready', m)) ?? o.now) + deregistrationMs(o));
+}
 
 /** Waits for a member whose gate has just opened, as the replacement of an only member: the Service would be empty. */
 function waitForSuccessor(o: Observed, remaining: readonly ObservedMember[]): RuleVerdict | undefined {

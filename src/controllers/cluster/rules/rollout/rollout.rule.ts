@@ -11,9 +11,9 @@
 // 4. The steps before another version, the check of images, and the snapshot before (versions/version-gate.ts,
 //    versions/images.ts).
 // 5. A connected quorum without the member (assess/membership/stop.ts).
-// 6. A cordoned node, the PodDisruptionBudget (membership/restart.ts), and the transfer of leadership
-//    (membership/leader-transfer.ts).
-// 7. A dry run of the new Pod (steps/member.ts), and the withdrawal from the client Service (membership/withdrawal.ts).
+// 6. A cordoned node, and the PodDisruptionBudget (membership/restart.ts).
+// 7. A dry run of the new Pod (steps/member.ts), the withdrawal from the client Service (membership/withdrawal.ts), and
+//    meanwhile the transfer of leadership (membership/leader-transfer.ts).
 //
 // A voter that gets no clients does not wait for its turn (correction.rule.ts).
 // A resize waits only for 1 and for `rollout.paused`, unless it lowers the memory limit (resize.ts).
@@ -275,14 +275,11 @@ function waitForStopBlocker(
   }
 }
 
-/** Resizes the member in place or restarts it, once node, PodDisruptionBudget and leadership allow it. */
+/** Resizes the member in place or restarts it, once its node and the PodDisruptionBudget allow it. */
 const resizeOrRestart = (o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined =>
   isResizable(o, m)
     ? (waitForBudget(o, m) ?? startDisruptiveResize(o, m, behind))
-    : (waitForUncordon(o, m) ??
-      waitForBudget(o, m) ??
-      transferLeadershipBefore(o, m, 'is restarted') ??
-      restartNow(o, m, behind));
+    : (waitForUncordon(o, m) ?? waitForBudget(o, m) ?? restartNow(o, m, behind));
 
 /** The act that restarts the next member of a rollout, after all gates have passed. */
 function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined {
@@ -295,8 +292,12 @@ function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMem
   const eviction = steps.flatMap((step) =>
     step.kind === 'EvictPod' ? { ...step, kind: 'DryRunEviction' as const } : [],
   );
+  const withdrawal = withdrawBeforeStop(o, [m], 'restart', [...dryRun, ...eviction]);
+  if (withdrawal?.kind === 'act') return withdrawal;
+  // Leadership moves while proxies follow the closed gate.
   return (
-    withdrawBeforeStop(o, [m], 'restart', [...dryRun, ...eviction]) ??
+    transferLeadershipBefore(o, m, 'is restarted') ??
+    withdrawal ??
     waitForCanary(o) ??
     actIfAny('RestartingMember', message, [...dryRun, ...steps], withoutUndefined({ next: formatImageCheck(o, [m]) }))
   );
