@@ -2,6 +2,7 @@
 // wrong image. Pure.
 import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { rfc3339 } from '../../../../values/time.ts';
+import { diagnose } from '../../assess/diagnosis/diagnose.ts';
 import { reachableAnswerOf, isOnCordonedNode, isVoter, leaderOf } from '../../assess/members.ts';
 import { isOutdated, needsNewPod, podDifferenceOf } from '../../assess/outdated.ts';
 import { canEndAlarm } from '../../assess/rollout/outage.ts';
@@ -36,7 +37,15 @@ export function nextToUpdate(o: Observed): ObservedMember | undefined {
     4 * Number(isOnlyDisruptedPod(o, each)) -
     2 * Number(awaitsNewPod(each)) +
     4 * Number(isRestartBlockedByCordon(o, each));
-  return o.members.filter((m) => isVoter(m) && isOutdated(o, m)).sort((a, b) => turnOf(a) - turnOf(b))[0];
+  // Among equals, a withdrawn member keeps its turn when leadership moves: the wait for proxies would begin again.
+  return o.members
+    .filter((m) => isVoter(m) && isOutdated(o, m))
+    .sort((a, b) => turnOf(a) - turnOf(b) || Number(isWithheldForStop(o, b)) - Number(isWithheldForStop(o, a)))[0];
+}
+
+function isWithheldForStop(o: Observed, m: ObservedMember): boolean {
+  const { service } = diagnose(o, m);
+  return service.state === 'withheld' && service.by === 'stop';
 }
 
 /**

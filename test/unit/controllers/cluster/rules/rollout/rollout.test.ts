@@ -16,6 +16,7 @@ import {
   learner,
   member,
   members,
+  now,
   observed,
   pending,
   pod,
@@ -54,6 +55,8 @@ const budgetCounted = (generation: number, observedGeneration: number): Modifier
 const filled: MemberModifier = (m) =>
   m.answer.reachable ? { ...m, answer: { ...m.answer, alarms: noSpaceAlarms('b1') } } : m;
 const full = (short: string) => upToDate(short, filled);
+
+const withdrawn = pod({ inQuorum: false, stoppingSince: now - 20_000 });
 
 const allNow = members(upToDate('a'), upToDate('b'), upToDate('c'));
 const operatorHas =
@@ -143,6 +146,15 @@ testRuleTable(rolloutRule, {
     ),
     expected: waitVerdict('WaitingForConnections'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+  },
+  'a withdrawn member keeps its turn, so that its wait for proxies does not begin again with another one': {
+    given: observed(members(upToDate('a'), outdatedVoter('b'), outdatedVoter('c', withdrawn))),
+    expected: restartVerdict('shop-ccccc'),
+  },
+  'a withdrawn member that has become the leader is last': {
+    given: observed(members(outdatedVoter('a', withdrawn), outdatedVoter('b'), upToDate('c'))),
+    expected: waitVerdict('RollingOut'),
+    names: ['shop-aaaaa'],
   },
   'the leader hands over before its restart': {
     given: observed(members(outdatedVoter('a'), upToDate('b'), upToDate('c'))),
