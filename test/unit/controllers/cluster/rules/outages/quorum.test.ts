@@ -270,7 +270,7 @@ testRuleTable(quorumRule, {
     given: observed(
       members(
         member('a', voter(), unreachable()),
-        member('b', voter(), running({ linearizable: false, slow: true, leader: undefined })),
+        member('b', voter(), unreachable('it knows no leader', { leaderless: true })),
         member('c', voter(), unreachable()),
       ),
       withoutQuorum,
