@@ -190,8 +190,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The history of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} is late
-          description: After a loss of all volumes, these writes are lost. When etcd compacts them, the history is interrupted. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` has the cause in the condition `BackedUp`.
+          summary: The continuous backup of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} is late
+          description: After a loss of all volumes, these writes are lost. When etcd compacts them, the backup has a gap. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` has the cause in the condition `BackedUp`.
           runbook_url: docs/alerts.md#etcdhistorylate
       - alert: EtcdHistoryTrialFailed
         expr: |-
@@ -202,7 +202,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A restore test could not restore the history of etcd cluster {{ $labels.namespace }}/{{ $labels.name }}
+          summary: A restore test could not restore the continuous backup of etcd cluster {{ $labels.namespace }}/{{ $labels.name }}
           description: A restore to a point in time in these hours probably fails too. The snapshots are as good as before. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` has the cause in `status.backup.trial`.
           runbook_url: docs/alerts.md#etcdhistorytrialfailed
       - alert: EtcdCertificateEndsSoon
@@ -254,7 +254,7 @@ groups:
           severity: critical
         annotations:
           summary: No etcd-operator works, or Prometheus does not find it
-          description: etcd clusters continue to serve, but nothing repairs them. All other alerts of this page are silent. `kubectl -n etcd-operator-system get pods,leases`. The job `cluster-operator` must have targets.
+          description: etcd clusters continue to serve, but nothing repairs them. The alerts that use its metrics are silent. `kubectl -n etcd-operator-system get pods,leases`. The job `cluster-operator` must have targets.
           runbook_url: docs/alerts.md#etcdoperatordown
       - alert: EtcdOperatorMisconfigured
         expr: max(etcd_operator_inaccessible_clusters) > 0 or max(etcd_operator_outdated_crds) > 0

@@ -31,19 +31,19 @@ const historyMetrics: readonly (readonly [string, Exclude<keyof HistoryMetricVal
   ['interval_seconds', 'intervalMs', 1000, 'How often writes are to be stored. Absent without backup.history.'],
   ['from_timestamp_seconds', 'from', 1000, 'The oldest point in time to which the cluster can be restored.'],
   ['until_timestamp_seconds', 'until', 1000, 'The newest point in time to which the cluster can be restored.'],
-  ['interruptions', 'interruptions', 1, 'Number of times to which no restore is possible. At most 16.'],
+  ['interruptions', 'interruptions', 1, 'Number of gaps in the continuous backup. At most 16.'],
   ['size_bytes', 'bytes', 1, 'Size of the writes in the store, without the snapshots.'],
   [
     'trial_failed',
     'restoreTestFailed',
     1,
-    '1 if the last restore test of the history has failed. Absent until a schedule with verify: Restore had one.',
+    '1 if the last restore test of the continuous backup has failed. Absent until a schedule with verify: Restore had one.',
   ],
   [
     'trial_success_timestamp_seconds',
     'restoreTestSucceededAt',
     1000,
-    'When a restore test of the history last worked.',
+    'When a restore test of the continuous backup last worked.',
   ],
 ];
 

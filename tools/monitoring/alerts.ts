@@ -144,7 +144,7 @@ const memberAlerts: readonly Alert[] = [
     impact: 'Clients that are connected to it are slow or fail. If another member fails, all clients depend on it.',
     diagnosis: `${describeCommand} names the node, the cause and the figures in \`status.plan.also\`.`,
     mitigation:
-      'Repair the disk, CPU or network of that node. Or cordon the node, so that the new member runs elsewhere, and run `kubectl etcdc replace-member NAME MEMBER`. The operator [routes around it](high-availability.md#degraded-members), but never replaces a member that is only slow.',
+      'Repair the disk, CPU or network of that node. Or cordon the node, so that the new member runs elsewhere, and run `kubectl etcdc replace-member NAME MEMBER -n NAMESPACE`. The operator [routes around it](high-availability.md#degraded-members), but never replaces a member that is only slow.',
   },
   {
     name: 'EtcdWatchesKeepGrowing',
@@ -274,7 +274,7 @@ const dataAlerts: readonly Alert[] = [
     for: '1h',
     summary: `etcd cluster ${clusterLabel} has no recent snapshot`,
     meaning:
-      'Snapshots of a schedule fail, or the newest one has other data than the cluster. Or the history is late, or lacks a snapshot. Or the cluster has `backup.destination`, but neither a schedule nor a history.',
+      'Snapshots of a schedule fail, or the newest one has other data than the cluster. Or the continuous backup is late, or lacks a snapshot. Or the cluster has `backup.destination`, but neither a schedule nor a continuous backup.',
     impact: 'After a loss of all volumes, recent writes are lost.',
     diagnosis:
       '`kubectl -n NAMESPACE describe etcdsnapshotschedules.etcdoperator.dev` says why, or the condition `BackedUp` of the cluster.',
@@ -291,9 +291,9 @@ const dataAlerts: readonly Alert[] = [
   unless ${hibernated}
   unless ${followingStandby}`,
     for: '2m',
-    summary: `The history of etcd cluster ${clusterLabel} is late`,
+    summary: `The continuous backup of etcd cluster ${clusterLabel} is late`,
     meaning: 'The store lacks the writes of more than a minute.',
-    impact: 'After a loss of all volumes, these writes are lost. When etcd compacts them, the history is interrupted.',
+    impact: 'After a loss of all volumes, these writes are lost. When etcd compacts them, the backup has a gap.',
     diagnosis: `${describeCommand} has the cause in the condition \`BackedUp\`.`,
     mitigation:
       'Fix the cause. The recorder then catches up. If it is too far behind, it leaves a gap, and the operator takes a new base. See [backups](backups.md#if-backups-fail).',
@@ -306,12 +306,12 @@ const dataAlerts: readonly Alert[] = [
   unless ${hibernated}`,
     // After an outage of the store, the operator tries again within this time.
     for: '30m',
-    summary: `A restore test could not restore the history of etcd cluster ${clusterLabel}`,
-    meaning: 'The operator has tried to restore the last hours of the history, and has failed.',
+    summary: `A restore test could not restore the continuous backup of etcd cluster ${clusterLabel}`,
+    meaning: 'The operator has tried to restore the last hours of the continuous backup, and has failed.',
     impact: 'A restore to a point in time in these hours probably fails too. The snapshots are as good as before.',
     diagnosis: `${describeCommand} has the cause in \`status.backup.trial\`.`,
     mitigation:
-      'Fix the cause. If the history is damaged, take a snapshot. See [backups](backup-reference.md#restore-tests).',
+      'Fix the cause. If the continuous backup is damaged, take a snapshot. See [backups](backup-reference.md#restore-tests).',
   },
   {
     name: 'EtcdCertificateEndsSoon',

@@ -53,7 +53,8 @@ export const alertsPage = (): string => `# Alerts
 <!-- ${generatedHeader('').trim()} -->
 
 [Monitoring](monitoring.md) says how to install these alerts. \`critical\` is worth waking somebody, and \`warning\` can wait until the morning.
-Hibernated clusters are silent, and so are copies that follow. Paused clusters are silent as long as they accept writes, and for one day.
+
+A hibernated cluster and a standby accept no writes on purpose, so that causes no alert. In a paused cluster, a member that is down causes none while the others accept writes, and the pause itself causes one after a day.
 
 | alert | severity | after | meaning |
 | --- | --- | --- | --- |
