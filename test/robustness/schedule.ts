@@ -139,7 +139,7 @@ export function drawSchedule(seed: number, minutes: number): Schedule {
 
 /**
  * One at a time, and most last long enough for the operator to restart a stuck member. They have their own random
- * numbers and spare the first minute, so that the seeds in docs/proofs.md keep their steps.
+ * numbers and spare the first minute, so that earlier seeds keep their steps.
  */
 function drawPartialFaults(seed: number, minutes: number): Step[] {
   const random = seededRandom(seed + 1_000_000_000);
