@@ -4,10 +4,10 @@ import { printableLines } from '../../values/printable.ts';
 import { formatTable } from '../../values/table.ts';
 import { namedOrOnlyCluster, printIfPaused, type Invocation, type Command } from '../command.ts';
 import { CliError } from '../kubectl.ts';
-import { isDryRun, printManifest, show } from '../output.ts';
+import { isDryRun, show } from '../output.ts';
 import { timeoutOption } from '../wait.ts';
 import { resultOutputOption, runOperation } from './follow.ts';
-import { operationManifest } from './tasks.ts';
+import { printOperation } from './tasks.ts';
 
 export const checkCommand: Command = {
   kind: 'creates',
@@ -30,7 +30,7 @@ export const checkCommand: Command = {
     const cluster = await namedOrOnlyCluster(call);
     const task = { type: 'CheckPerformance', ...asked, ttlAfterFinished: '7d' } as const;
     const generateName = 'check-';
-    if (isDryRun(call)) return printManifest(call, operationManifest(cluster, generateName, task));
+    if (isDryRun(call)) return printOperation(call, cluster, generateName, task);
     printIfPaused(call, cluster);
     const result = await runOperation(call, cluster, task, {
       generateName,

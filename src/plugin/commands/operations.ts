@@ -11,10 +11,10 @@ import {
   type Invocation,
 } from '../command.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
-import { isDryRun, printManifest, show } from '../output.ts';
+import { isDryRun, show } from '../output.ts';
 import { timeoutOption, waitOption } from '../wait.ts';
 import { resultOutputOption, runOperation } from './follow.ts';
-import { createOperation, operationManifest, type OperationRequest } from './tasks.ts';
+import { createOperation, printOperation, type OperationRequest } from './tasks.ts';
 
 interface OperationCommand extends Omit<Command, 'kind' | 'run'> {
   /** The operation for this command line. Throws a CliError for a mistake. */
@@ -148,7 +148,7 @@ export const checkIntegrityCommand: Command = {
     const task = { type: 'CheckIntegrity', ignoreWindow: false, ttlAfterFinished } as const;
     const cluster = await getNamedCluster(call);
     const generateName = 'checkintegrity-';
-    if (isDryRun(call)) return printManifest(call, operationManifest(cluster, generateName, task));
+    if (isDryRun(call)) return printOperation(call, cluster, generateName, task);
     const result = await runOperation(call, cluster, task, {
       generateName,
       resultOf: ({ result, message }) => (result === 'Succeeded' ? message : undefined),

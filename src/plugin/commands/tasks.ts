@@ -15,7 +15,7 @@ import {
 } from '../command.ts';
 import { consequenceOf } from '../consequences.ts';
 import { CliError } from '../kubectl.ts';
-import { createOrPrint, isDryRun, type Manifest } from '../output.ts';
+import { createOrPrint, isDryRun, printManifest, type Manifest } from '../output.ts';
 import { followAdvice, taskError, waitForTask, waitOption, type Task } from '../wait.ts';
 
 export const snapshotCommand: Command = {
@@ -40,15 +40,20 @@ export type OperationRequest = Omit<EtcdOperationSpec, 'clusterName'>;
 
 /** Creates an EtcdOperation, or prints it with --dry-run. Asks first if it is destructive, and obeys --wait. */
 export async function createOperation(call: Invocation, cluster: EtcdCluster, task: OperationRequest): Promise<void> {
-  const consequence = consequenceOf(task, clusterDisplayKey(cluster));
-  if (consequence !== undefined && !isDryRun(call)) await confirm(call, consequence);
   const generateName = `${task.type.toLowerCase()}-`;
-  // A printed manifest is for whichever cluster has the name when somebody applies it.
-  const manifest = isDryRun(call)
-    ? taskManifest(cluster, etcdOperations, generateName, task)
-    : operationManifest(cluster, generateName, task);
-  await startTask(call, cluster, etcdOperations, manifest);
+  if (isDryRun(call)) return printOperation(call, cluster, generateName, task);
+  const consequence = consequenceOf(task, clusterDisplayKey(cluster));
+  if (consequence !== undefined) await confirm(call, consequence);
+  return startTask(call, cluster, etcdOperations, operationManifest(cluster, generateName, task));
 }
+
+/** Prints an EtcdOperation without a UID: it is for whichever cluster has the name when somebody applies it. */
+export const printOperation = (
+  call: Invocation,
+  cluster: EtcdCluster,
+  generateName: string,
+  task: OperationRequest,
+): void => printManifest(call, taskManifest(cluster, etcdOperations, generateName, task));
 
 /** Creates an EtcdOperation or EtcdSnapshot, and says how to follow it, or with --wait follows it. */
 async function startTask(

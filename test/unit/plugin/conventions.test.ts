@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
 import { apiVersion } from '../../../src/crd/kinds.ts';
+import { labels } from '../../../src/crd/labels.ts';
 import { parseCommandLine } from '../../../src/plugin/command-line.ts';
 import type { Command } from '../../../src/plugin/command.ts';
 import { commands } from '../../../src/plugin/commands.ts';
@@ -110,6 +111,7 @@ describe.each(lines.creates)('%s --dry-run', (line) => {
     );
     const metadata = expect.objectContaining({ namespace: 'prod', name: expect.any(String) });
     expect(documentsOf(stdout)).toEqual([{ apiVersion, kind: expect.any(String), metadata, spec: expect.any(Object) }]);
+    expect(stdout).not.toContain(labels.clusterUID);
   });
 });
 
