@@ -2,12 +2,12 @@
 import { parseArgs, type ParseArgsOptionsConfig } from 'node:util';
 import { errorMessage } from '../errors.ts';
 import { quoteIfUnusual, withFullStop } from '../values/sentence.ts';
-import { kubectlOptions, optionsOf, type Command, type Invocation } from './command.ts';
+import { kubectlOptions, optionsOf, optionsOfKind, type Command, type Invocation } from './command.ts';
 import { commands } from './commands.ts';
 import { commandHelp, generalHelp } from './help.ts';
 import { CliError } from './kubectl.ts';
 import { parseReference } from './names.ts';
-import { optionsOfKind, outputFormats } from './output.ts';
+import { outputFormats } from './output.ts';
 import { suggestionFor } from './suggestion.ts';
 import { timeoutMsOf } from './wait.ts';
 

@@ -7,7 +7,6 @@ import { formatShortList, quoteIfUnusual } from '../values/sentence.ts';
 import type { Consequence } from './consequences.ts';
 import { CliError, Kubectl } from './kubectl.ts';
 import { nameOf } from './names.ts';
-import { optionsOfKind } from './output.ts';
 
 /** The headings of the help, in their order. */
 export const commandGroups = ['Inspect', 'Access', 'Maintain', 'Back up and recover', 'Migrate'] as const;
@@ -145,6 +144,16 @@ export const kubectlOptions: Readonly<Record<string, CommandOption>> = {
   kubeconfig: { type: 'string', does: 'the path of the kubeconfig. Default: as kubectl' },
   as: { type: 'string', does: 'the user or ServiceAccount of Kubernetes to act as. Default: you' },
   'request-timeout': { type: 'string', does: 'how long one request to Kubernetes can take, such as 30s' },
+};
+
+/** The options that each command of a kind has. A command can list one itself, to give it another help text. */
+export const optionsOfKind: Readonly<Record<Command['kind'], Readonly<Record<string, CommandOption>>>> = {
+  reads: { output: { type: 'string', short: 'o', does: 'json or yaml: print the data, for a script' } },
+  creates: {
+    'dry-run': { type: 'boolean', does: 'print the manifest, and create nothing' },
+    output: { type: 'string', short: 'o', does: 'json or yaml: print the manifest, or the created object' },
+  },
+  other: {},
 };
 
 /** All options of a command, except those for kubectl. */

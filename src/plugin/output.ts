@@ -2,20 +2,10 @@
 import { randomBytes } from 'node:crypto';
 import type { KubeObject } from '../kube/objects.ts';
 import { printableJSON } from '../values/printable.ts';
-import type { Command, CommandOption, Invocation } from './command.ts';
+import type { Invocation } from './command.ts';
 import { yamlDocument } from './yaml.ts';
 
 export const outputFormats: readonly string[] = ['json', 'yaml'];
-
-/** The options that each command of a kind has. A command can list one itself, to give it another help text. */
-export const optionsOfKind: Readonly<Record<Command['kind'], Readonly<Record<string, CommandOption>>>> = {
-  reads: { output: { type: 'string', short: 'o', does: 'json or yaml: print the data, for a script' } },
-  creates: {
-    'dry-run': { type: 'boolean', does: 'print the manifest, and create nothing' },
-    output: { type: 'string', short: 'o', does: 'json or yaml: print the manifest, or the created object' },
-  },
-  other: {},
-};
 
 type CommandLine = Pick<Invocation, 'options'>;
 
