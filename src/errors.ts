@@ -84,6 +84,17 @@ export class EtcdError extends Error {
   }
 }
 
+/** etcd has refused each login: the password is wrong, or its user lacks the role root. */
+export class LoginRefusedError extends EtcdError {
+  /** The likely cause, as a sentence. */
+  readonly hint: string | undefined;
+  constructor(user: string, hint: string | undefined) {
+    const message = `etcd asks for a user, and refuses the login of ${user}`;
+    super('UserRequired', hint === undefined ? message : `${message}. ${hint.replace(/\.$/, '')}`);
+    this.hint = hint;
+  }
+}
+
 /**
  * etcd refuses one value that a user has supplied, in this version. The rule then leaves that value out, so the act
  * does not count as refused. `target` is the key under which the rule finds the refusal.

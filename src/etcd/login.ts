@@ -2,7 +2,7 @@
 // after a member has asked for a user, and keeps each token until its member refuses it. Knows no network: the caller
 // sends.
 // Danger avoided: logins in a loop. Each costs etcd a bcrypt and a write to its log.
-import { EtcdError } from '../errors.ts';
+import { EtcdError, LoginRefusedError } from '../errors.ts';
 import { passwordHintOf } from '../values/password.ts';
 import type { EtcdCredentials } from './credentials.ts';
 import { toEtcdError } from './grpc-errors.ts';
@@ -23,20 +23,11 @@ export interface Authenticator {
   logIn(login: EtcdCredentials): Promise<string | undefined>;
 }
 
-/** etcd has refused each of these logins: the password is wrong, or its user lacks the role root. */
-export class LoginRefusedError extends EtcdError {
-  /** The likely cause, as a sentence. */
-  readonly hint: string | undefined;
-
-  constructor(logins: readonly EtcdCredentials[]) {
-    const [hint] = logins.flatMap(
-      ({ user, password }) => passwordHintOf(Buffer.from(password).toString('base64'), `The password of ${user}`) ?? [],
-    );
-    const message = `etcd asks for a user, and refuses the login of ${logins[0]?.user ?? ''}`;
-    super('UserRequired', hint === undefined ? message : `${message}. ${hint.replace(/\.$/, '')}`);
-    this.hint = hint;
-  }
-}
+/** The likely cause of the refusal of these logins, as a sentence. */
+const hintFor = (logins: readonly EtcdCredentials[]): string | undefined =>
+  logins
+    .map(({ user, password }) => passwordHintOf(Buffer.from(password).toString('base64'), `The password of ${user}`))
+    .find((hint) => hint !== undefined);
 
 /** For this long, a password that etcd has refused is not sent again. */
 const refusedPasswordCooldownMs = 60_000;
@@ -99,7 +90,8 @@ export class AuthSession {
       this.#newest = { token, clusterID: authenticator.clusterID };
       return token;
     }
-    if (all.length > 0) throw new LoginRefusedError(all);
+    const [first] = all;
+    if (first !== undefined) throw new LoginRefusedError(first.user, hintFor(all));
     throw new EtcdError('UserRequired', 'etcd asks for a user, and there is no password');
   }
 

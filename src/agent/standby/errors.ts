@@ -1,6 +1,6 @@
 // What keeps the feeder from feeding, as errors with the cause that the state names.
+import { LoginRefusedError } from '../../errors.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
-import { LoginRefusedError } from '../../etcd/login.ts';
 import { truncate } from '../../values/sentence.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import type { ManualHaltCause, ReseedCause, FeederErrorCause } from '../protocol/feed-task.ts';

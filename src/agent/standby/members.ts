@@ -3,11 +3,12 @@
 // one.
 import { join } from 'node:path';
 import { MemberCall } from '../../etcd/call.ts';
+import { LoginRefusedError } from '../../errors.ts';
 import { EtcdConnection } from '../../etcd/connection.ts';
 import type { ClientIdentity, EtcdCredentials } from '../../etcd/credentials.ts';
 import { toHex } from '../../etcd/endpoint.ts';
 import { KV, Maintenance, type RangeRequest, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
-import { AuthSession, LoginRefusedError } from '../../etcd/login.ts';
+import { AuthSession } from '../../etcd/login.ts';
 import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { memberCallTimeoutMs, MemberConnection } from '../history/follow/member-connection.ts';

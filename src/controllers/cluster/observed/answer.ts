@@ -1,5 +1,5 @@
 // What etcd has answered: the state of a member, the membership list, and hashes of the data. Pure.
-import { EtcdError, type EtcdCode, errorMessage } from '../../../errors.ts';
+import { EtcdError, LoginRefusedError, type EtcdCode, errorMessage } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
 import type {
   Alarm,
@@ -8,7 +8,6 @@ import type {
   MemberListEntry as EtcdMember,
   EtcdStatus,
 } from '../../../etcd/etcd.ts';
-import { LoginRefusedError } from '../../../etcd/login.ts';
 import type { Latency } from './degraded.ts';
 
 export interface AlarmFacts {
