@@ -1,6 +1,6 @@
 // The latency and the lag of each member, from the operator's last full observation. They are not in the status, where
 // each change would be a write. Pure.
-import { meanFsyncMs, windowsOf } from '../controllers/cluster/assess/degraded/samples.ts';
+import { meanFsyncMs, slowFsyncMs, windowsOf } from '../controllers/cluster/assess/degraded/samples.ts';
 import { lagOf } from '../controllers/cluster/assess/members.ts';
 import { lateCallMs } from '../controllers/cluster/observed/degraded.ts';
 import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
@@ -11,6 +11,8 @@ export interface LatencyReport {
   readonly time: string;
   /** Calls without a time were quicker than this. */
   readonly thresholdMs: number;
+  /** From this fsync time on, a disk counts as slow. */
+  readonly slowFsyncMs: number;
   readonly members: readonly MemberLatency[];
 }
 
@@ -35,6 +37,7 @@ export interface CallResult {
 export const latencyReportOf = (o: Observed): LatencyReport => ({
   time: rfc3339(o.now),
   thresholdMs: lateCallMs,
+  slowFsyncMs,
   members: o.members.filter(({ pod }) => pod !== undefined).map((m) => memberLatencyOf(o, m)),
 });
 

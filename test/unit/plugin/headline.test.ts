@@ -83,3 +83,26 @@ test('the latency is that of the last observation', async () => {
   expect(screen).toMatch(new RegExp(`${follower?.name ?? ''} +12ms +640ms +- +2 entries`));
   expect(screen.match(/<100ms +<100ms +- +0 entries/g)).toHaveLength(2);
 });
+
+test.each([
+  ['No read was late', [{}, {}]],
+  ['the disk of b.', [{ readMs: 300 }, { readMs: 300, fsyncMs: 210 }]],
+  ['the nodes or the operator lack CPU', [{ statusMs: 470 }, { statusMs: 466 }]],
+  ['the CPU or the network of b.', [{}, { statusMs: 466 }]],
+  ['the leader, or the network', [{ readMs: 300 }, { readMs: 300 }]],
+  ['the disk of b, or the connection', [{}, { statusMs: 12, readMs: 640 }]],
+])(
+  'the latency names its likely cause: %s',
+  (cause, times: { statusMs?: number; readMs?: number; fsyncMs?: number }[]) => {
+    const members = times.map(({ statusMs, readMs, fsyncMs }, at) => ({
+      name: 'ab'.charAt(at),
+      statusCall: { ok: true, ms: statusMs },
+      linearizableRead: { ok: true, ms: readMs },
+      fsyncMs,
+      lagEntries: 0,
+    }));
+    expect(latencyScreen({ time: '2026-01-31T09:00:00Z', thresholdMs: 100, slowFsyncMs: 50, members }, 0)).toContain(
+      cause,
+    );
+  },
+);
