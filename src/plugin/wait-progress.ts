@@ -12,7 +12,7 @@ export interface WorkProgress {
 /** After this time with the same first sentence, the user wants to know why, and the rest of the message says that. */
 const patienceMs = 10_000;
 
-const noOperatorMessage = 'No operator has seen this yet. To see why, run `kubectl etcdc status`.';
+const noOperatorMessage = 'No operator has seen this yet. If this lasts, run `kubectl etcdc status`.';
 
 /** Remembers what a wait has printed, so that it repeats no sentence while that stays in the message. */
 export class WaitProgress {

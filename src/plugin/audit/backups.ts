@@ -68,7 +68,8 @@ export function checkEncryption({ cluster, snapshots }: AuditInput): Finding {
   };
 }
 
-const verifyByRestore = 'Set `template.spec.verify: Restore` in an EtcdSnapshotSchedule.';
+const verifyByRestore =
+  'Wait for the next run of an EtcdSnapshotSchedule with `template.spec.verify: Restore`, or create one.';
 
 /** The worst first. */
 const findingsByResult: readonly (readonly [RestoreTest['result'], Verdict, string, string?])[] = [
@@ -94,7 +95,8 @@ export function checkRestoreTest({ cluster, snapshots, now }: AuditInput): Findi
   const problem = findingsByResult.find(([result]) => counted.some((each) => each.result === result));
   if (problem !== undefined) {
     const [, verdict, value, fix] = problem;
-    return { verdict, value, details, fix, tests };
+    const isPartial = value === 'none' && tests.some(({ result }) => result !== 'None');
+    return { verdict, value: isPartial ? 'not all' : value, details, fix, tests };
   }
   const oldest = Math.min(...counted.map(({ time = '' }) => parseTimeMs(time)));
   return { verdict: 'OK', value: `${formatAge(now - oldest)} ago`, details, tests };

@@ -130,7 +130,10 @@ async function printPasswordHint({ kubectl, warn }: Invocation, { namespace, log
 function bestMember(cluster: EtcdCluster, pods: readonly string[]): MemberStatus {
   const running = (cluster.status?.members ?? []).filter(({ name }) => pods.includes(name));
   const [best] = running.toSorted((a, b) => rankOf(a) - rankOf(b));
-  if (best === undefined) throw new CliError(`No member of ${clusterDisplayKey(cluster)} runs.`);
+  if (best === undefined)
+    throw new CliError(
+      `No member of ${clusterDisplayKey(cluster)} runs. To see why: ${pluginCommandFor(cluster, 'status')}`,
+    );
   return best;
 }
 
