@@ -266,8 +266,9 @@ const hasLeft = ({ metadata }: Pod, claims: readonly KubeObject[]): boolean =>
   metadata?.deletionTimestamp !== undefined &&
   !claims.some((claim) => claim.metadata?.name === metadata.name && !isOfRemovedMember(claim));
 
+/** A removal that is canceled leaves an empty note. */
 const isOfRemovedMember = ({ metadata }: KubeObject): boolean =>
-  metadata?.annotations?.[annotations.removed] !== undefined;
+  (metadata?.annotations?.[annotations.removed] ?? '') !== '';
 
 const tlsAnnotationsBySide = {
   peer: { mode: annotations.peerTLS, authorities: annotations.peerAuthorities },

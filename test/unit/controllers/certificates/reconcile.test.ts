@@ -190,18 +190,21 @@ describe('after a RotateCertificates', () => {
   });
 });
 
-test('the PVC of a removed member does not keep another CA waiting', async () => {
+test.each([
+  { member: 'was removed', note: 'Scaled', waits: false },
+  { member: 'stays after a canceled removal', note: '', waits: true },
+])('whether another CA waits for the PVC of a member that $member: $waits', async ({ note, waits }) => {
   await untilIdle();
   const before = (await leafOf('server-tls'))?.issuer;
   const uid = (await env.cluster()).metadata?.uid ?? '';
   const mine = { [labels.cluster]: at.name, [labels.clusterUID]: uid };
-  const notes = { [annotations.clientTLS]: 'Require', [annotations.removed]: 'Scaled' };
+  const notes = { [annotations.clientTLS]: 'Require', [annotations.removed]: note };
   await env.others.create(claimKind, { metadata: { ...at, name: 'shop-aaaaa', labels: mine, annotations: notes } });
   await createOperation(env, 'now', { type: 'RotateCertificates' });
   await untilIdle();
   env.now += 11 * 60_000;
   await untilIdle();
-  expect((await leafOf('server-tls'))?.issuer).not.toBe(before);
+  expect((await leafOf('server-tls'))?.issuer === before).toBe(waits);
 });
 
 test('an old CA is replaced so slowly that every application learns of the next one', async () => {
