@@ -3,7 +3,6 @@
 import { annotations, isPausedByAnnotation } from '../../../../crd/labels.ts';
 import { mayHavePod } from '../../assess/data.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
-import { formatMemberNames } from '../../assess/members.ts';
 import { lacksPodAfterStop } from '../../assess/membership/removal-stop.ts';
 import { isStandbyCluster } from '../../assess/standby/standby.ts';
 import { isHibernated, isPaused } from '../../assess/wanted.ts';
@@ -50,8 +49,8 @@ function restartStoppedVoters(o: Observed): Act | undefined {
 /** Opens the readiness gates that were closed for a restart, removal or defragmentation, of members that can serve. */
 function returnWithdrawnMembers(o: Observed): Act | undefined {
   const withdrawn = o.members.filter(({ pod }) => (pod?.stoppingSince ?? pod?.withdrawnAt) !== undefined);
-  const message = `The operator returns ${formatMemberNames(withdrawn)} to the client Service, because the cluster is paused.`;
   const steps = withdrawn.flatMap((m) => readinessGateSteps(o, m));
+  const message = `The operator returns ${formatStepTargets(steps)} to the client Service, because the cluster is paused.`;
   return blockingAllRules(actIfAny('UpdatingPods', message, steps));
 }
 

@@ -38,6 +38,14 @@ async function untilStopped(env: TestEnv, operator = new TestOperator(env)): Pro
   return env.etcd.truth().voters.find((name) => !running.includes(name)) ?? 'nobody';
 }
 
+/** Reconciles until the Pod of the first leaving voter is terminating. */
+async function untilEvicted(env: TestEnv, operator: TestOperator): Promise<void> {
+  while (!operator.writes.includes('evict Pod')) {
+    await env.moves();
+    await operator.pass();
+  }
+}
+
 async function passes(env: TestEnv, operator: TestOperator, count: number): Promise<void> {
   for (let i = 0; i < count; i += 1) {
     await operator.pass();
@@ -81,10 +89,7 @@ function lastNames(): (bytes: number) => Uint8Array {
 test('the removal waits until etcd has ended, and the next member stays out of the Service', async () => {
   const env = await changed({ size: 5 }, { size: 3 });
   const operator = new TestOperator(env);
-  while (!operator.writes.includes('evict Pod')) {
-    await env.moves();
-    await operator.pass();
-  }
+  await untilEvicted(env, operator);
   const before = operator.writes.length;
   for (let i = 0; i < 5; i += 1) {
     env.now += 1_000;
@@ -197,6 +202,18 @@ test('a pause restarts the stopped member, and removes none', async () => {
   await editSpec(env, { paused: true });
   await passes(env, new TestOperator(env), 10);
   expect([(await env.cluster()).status?.plan?.reason, env.etcd.truth().serving.length]).toEqual(['Paused', 5]);
+});
+
+test('a pause names only the member that returns to the Service, and not the one that is stopping', async () => {
+  const env = await changed({ size: 5 }, { size: 3 });
+  const operator = new TestOperator(env);
+  await untilEvicted(env, operator);
+  const stopping = (await listAll(env, podKind)).filter(({ metadata }) => metadata?.deletionTimestamp !== undefined);
+  await editSpec(env, { paused: true });
+  await operator.pass();
+  const message = (await env.cluster()).status?.plan?.message;
+  expect(message).toContain('to the client Service');
+  expect(stopping.map((pod) => message?.includes(nameOf(pod)))).toEqual([false]);
 });
 
 test('if the size grows again, the stopped member restarts on its data', async () => {
