@@ -14,6 +14,9 @@ import { clientContainer } from './client-pod.ts';
 
 const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
+/** People press Ctrl-C more than once, and each ends the kubectl that deletes the Pod. */
+const deletionAttempts = 3;
+
 /** Only Events say that a Secret is missing, or that an image is being pulled. */
 const slowStartMs = 15_000;
 
@@ -30,13 +33,22 @@ export async function withTemporaryPod(call: Invocation, pod: Manifest, use: () 
     await createObject(call, pod);
     await waitUntilRunning(call, place, signal);
     return await (signal.aborted ? interrupted : Promise.race([interrupted, use()]));
+  } catch (error) {
+    // Ctrl-C also reaches the kubectl that runs, which then fails.
+    if (signal.aborted) return await interrupted;
+    throw error;
   } finally {
-    // The deletion also ends a command that still runs there.
-    const remove = ['delete', ...place, '--ignore-not-found', '--wait=false'];
-    if ((await call.kubectl.tryRead(remove)) === undefined)
+    if (!(await tryDeletePod(call, place)))
       call.warn(`The Pod ${name} possibly still exists. To delete it: kubectl delete ${place.join(' ')}\n`);
     for (const each of endingSignals) process.off(each, interrupt);
   }
+}
+
+/** Resolves to whether the deletion was accepted. It also ends a command that still runs in the Pod. */
+async function tryDeletePod({ kubectl }: Invocation, place: readonly string[]): Promise<boolean> {
+  for (let attempt = 0; attempt < deletionAttempts; attempt++)
+    if ((await kubectl.tryRead(['delete', ...place, '--ignore-not-found', '--wait=false'])) !== undefined) return true;
+  return false;
 }
 
 /**

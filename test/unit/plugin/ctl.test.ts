@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { ctlCommand } from '../../../src/plugin/commands/ctl.ts';
-import { Kubectl } from '../../../src/plugin/kubectl.ts';
+import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
 import { defaulted } from '../../support/builders/cluster-specs.ts';
 import type { RawSpec } from '../../support/builders/spec-types.ts';
 
@@ -31,6 +31,8 @@ class RecordingKubectl extends Kubectl {
   /** The created Pod, as Kubernetes reports it. */
   pod: object = started;
   exec = (): Promise<number> => Promise.resolve(0);
+  /** The verbs of the calls during which the user presses Ctrl-C, in order. That also ends kubectl. */
+  interrupted: string[] = [];
 
   constructor(spec: RawSpec) {
     super([]);
@@ -41,6 +43,11 @@ class RecordingKubectl extends Kubectl {
 
   override async read(args: readonly string[], { input = '' } = {}): Promise<string> {
     this.calls.push(args);
+    if (args[0] === this.interrupted[0]) {
+      this.interrupted.shift();
+      process.emit('SIGINT', 'SIGINT');
+      throw new KubectlError(1);
+    }
     if (args[0] === 'create') this.created = JSON.parse(input);
     if (args.includes('pods')) return 'pod/shop-a\n';
     if (args.some((arg) => arg.startsWith('pod/shop-ctl-'))) return JSON.stringify(this.pod);
@@ -137,4 +144,18 @@ test('the Pod is deleted after a signal', async () => {
   };
   expect((await ctl(kubectl)).code).toBe(129);
   expect(verbsOf(kubectl)).toEqual(['create', 'exec', 'delete']);
+});
+
+test('the Pod is deleted although a second Ctrl-C ends the first deletion', async () => {
+  const kubectl = new RecordingKubectl(withAuth);
+  kubectl.interrupted = ['create', 'delete'];
+  const result = await ctl(kubectl).catch((error: unknown) => error);
+  expect(verbsOf(kubectl)).toEqual(['create', 'delete', 'delete']);
+  expect(result).toEqual({ code: 130, said: '' });
+});
+
+test('a user who keeps pressing Ctrl-C gets the command that deletes the Pod', async () => {
+  const kubectl = new RecordingKubectl(withAuth);
+  kubectl.interrupted = Array.from({ length: 10 }, () => 'delete');
+  expect((await ctl(kubectl)).said).toContain('kubectl delete --namespace=prod pod/shop-ctl-');
 });
