@@ -18,6 +18,13 @@ export const noHistoryMessage = (cluster: EtcdCluster): string =>
 export const hasBackupsOnlyInStore = ({ spec, status }: EtcdCluster): boolean =>
   spec.backup?.destination !== undefined && spec.standby === undefined && !hasPossiblyStarted(status);
 
+/** Why the cluster has no continuous backup of its own to read. Undefined if it has one. */
+export function whyNoHistory(cluster: EtcdCluster): string | undefined {
+  if (hasBackupsOnlyInStore(cluster))
+    return `${clusterDisplayKey(cluster)} has not started, so it has no keys yet. To see what its store has: ${pluginCommandFor(cluster, 'backups')}`;
+  return cluster.spec.backup?.history === undefined ? noHistoryMessage(cluster) : undefined;
+}
+
 /**
  * Why the continuous backup cannot restore a recovery target. Undefined if no obstacle is known. A revision's range is
  * not checked: the status has none.
@@ -27,9 +34,8 @@ export function whyNotCovered(
   target: ParsedRecoveryTarget,
   clock: LocalClock,
 ): string | undefined {
-  if (hasBackupsOnlyInStore(cluster))
-    return `${clusterDisplayKey(cluster)} has not started, so it has no keys yet. To see what its store has: ${pluginCommandFor(cluster, 'backups')}`;
-  if (cluster.spec.backup?.history === undefined) return noHistoryMessage(cluster);
+  const noHistory = whyNoHistory(cluster);
+  if (noHistory !== undefined) return noHistory;
   const tooNew = target.target === 'Time' ? whyNewerVersion(cluster, target.time) : undefined;
   return tooNew ?? whyOutsideRange(cluster, target, clock);
 }

@@ -1,7 +1,7 @@
 // The command `history`: the points in time to which a cluster can be restored.
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { namedOrOnlyCluster, type Command } from '../command.ts';
-import { noHistoryMessage } from '../history-coverage.ts';
+import { whyNoHistory } from '../history-coverage.ts';
 import { historyScreen } from '../history-screen.ts';
 import { CliError } from '../kubectl.ts';
 import { tryListObjects } from '../list.ts';
@@ -35,7 +35,8 @@ export const historyCommand: Command = {
     if (subject === undefined && call.options['at'] !== undefined)
       throw new CliError('--at needs --key or --kubernetes-namespace.');
     const cluster = await namedOrOnlyCluster(call);
-    if (cluster.spec.backup?.history === undefined) throw new CliError(noHistoryMessage(cluster));
+    const noHistory = whyNoHistory(cluster);
+    if (noHistory !== undefined) throw new CliError(noHistory);
     if (subject !== undefined) return showKeyHistory(call, cluster, subject);
     const snapshots = await tryListObjects(call.kubectl, etcdSnapshots, {});
     const clock = { now: Date.now(), zone: localZone };

@@ -210,6 +210,15 @@ test('a cluster that waits for a choice about its backups is not said to have no
   await expect(namespace.run('restore', ['shop'], inPlace)).rejects.toThrow('--agent-image');
 });
 
+test.each([{}, { key: '/shop/cart' }])(
+  'history %j of a cluster that has not started points to its store',
+  async (options) => {
+    const namespace = new Namespace({ ...shopWith(), status: { observedGeneration: 1 } });
+    await expect(namespace.run('history', ['shop'], options)).rejects.toThrow('kubectl etcdc backups shop');
+    expect(namespace.created).toEqual([]);
+  },
+);
+
 test('history names the field that a cluster lacks, and says when nothing can be restored', async () => {
   const namespace = new Namespace(shopWith({}), blog);
   await expect(namespace.run('history', ['blog'])).rejects.toThrow('set spec.backup.history');
