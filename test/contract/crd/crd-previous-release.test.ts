@@ -13,7 +13,6 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { taskVariable, volumeFolder, type CheckStoreTask } from '../../../src/agent/protocol/task.ts';
 import { fields } from '../../../src/crd/gen/fields.ts';
-import { ourPlurals, type OurPlural } from '../../../src/crd/installed.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { linesToCommit, modesToCommit } from '../../support/documents/rollback.ts';
@@ -60,20 +59,23 @@ test('its check at the start misses no field', async () => {
   expect(await runInRelease(startCheckScript, file)).toEqual([]);
 });
 
-const fieldsScript = `
+const unknownFieldsScript = `
   import { fields } from './src/crd/gen/fields.ts';
-  console.log(JSON.stringify(fields));`;
+  const added = Object.entries(JSON.parse(process.argv[1])).flatMap(([plural, paths]) =>
+    paths.filter((path) => !fields[plural].includes(path)));
+  const outermost = added.filter((path) => !added.some((parent) => path.startsWith(parent + '.')));
+  console.log(JSON.stringify(outermost.map((path) => path.slice('spec.'.length))));`;
 
 test('the rollback guide names each field and value of a spec that it does not know', async () => {
-  const known = (await runInRelease(fieldsScript, null)) as Record<OurPlural, readonly string[]>;
-  const added = ourPlurals.flatMap((plural) =>
-    fields[plural].filter((path) => path.startsWith('spec.') && !known[plural].includes(path)),
-  );
-  const outermost = added.filter((path) => !added.some((parent) => path.startsWith(`${parent}.`)));
-  const [, step = ''] =
-    /Remove the fields that .* does not know([^]*?)^\*\*\d/m.exec(await readFile('docs/upgrade.md', 'utf8')) ?? [];
-  expect(outermost).not.toEqual([]);
-  expect(outermost.filter((path) => !step.includes(`\`${path.slice('spec.'.length)}\``))).toEqual([]);
+  const ofSpecs = Object.entries(fields).map(([plural, all]) => [
+    plural,
+    all.filter((path) => path.startsWith('spec.')),
+  ]);
+  const unknown = [await runInRelease(unknownFieldsScript, Object.fromEntries(ofSpecs))].flat().map(String);
+  const guide = await readFile('docs/upgrade.md', 'utf8');
+  const [, step = ''] = /Remove the fields that .* does not know([^]*?)^\*\*\d/m.exec(guide) ?? [];
+  expect(unknown).not.toEqual([]);
+  expect(unknown.filter((path) => !step.includes(`\`${path}\``))).toEqual([]);
 });
 
 const hashScript = `
