@@ -410,3 +410,9 @@ function ticketObject(
   const all = is.joins.map(peerEntryOf);
   return joinTicket({ ...own, members: all, token: 't' });
 }
+
+export const knowingNoLeader: MemberModifier = (m) => {
+  if (!m.answer.reachable) return m;
+  const { leader: _, ...answer } = m.answer;
+  return { ...m, answer };
+};

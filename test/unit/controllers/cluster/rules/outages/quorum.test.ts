@@ -20,6 +20,7 @@ import {
   withSpec,
   withStatus,
   withoutQuorum,
+  knowingNoLeader,
   type MemberModifier,
 } from '../../../../../support/builders/observed.ts';
 import type { ObservedMember } from '../../../../../../src/controllers/cluster/observed/member.ts';
@@ -270,7 +271,7 @@ testRuleTable(quorumRule, {
     given: observed(
       members(
         member('a', voter(), unreachable()),
-        member('b', voter(), unreachable('it knows no leader', { leaderless: true })),
+        member('b', voter(), slowRead, knowingNoLeader),
         member('c', voter(), unreachable()),
       ),
       withoutQuorum,
