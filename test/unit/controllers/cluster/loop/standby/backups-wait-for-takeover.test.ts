@@ -32,7 +32,10 @@ test.each([
   'RestoreKeys',
   'RotateCertificates',
 ] as const)('the operation %s is refused', (type) => {
-  const operation = { metadata, spec: restartSpec({ type, clusterID }) };
+  const operation = {
+    metadata: { ...at, creationTimestamp: copy.metadata?.creationTimestamp ?? '' },
+    spec: restartSpec({ type, clusterID }),
+  };
   const planFor = (cluster: EtcdCluster) => planOperation({ now: fed.now, pods: {}, operation, cluster });
   expect(planFor(copy)).toMatchObject({ kind: 'refused', reason: 'Standby' });
   expect(planFor(takenOver)).not.toMatchObject({ reason: 'Standby' });

@@ -104,7 +104,6 @@ testRuleTable(storageRule, {
 test.each(['a', 'b'])('if the file system of %s needs a new Pod, that Pod is replaced first', (which) => {
   const made = (short: string) => onVolume(short, outdatedPod, ...(short === which ? [pending] : []));
   const o = observed(wantsSize('16Gi'), expandable, members(made('a'), made('b'), made('c')));
-  const reason = which === 'a' ? 'MovingLeader' : 'WithdrawingMember';
-  expect(planCluster(o)).toMatchObject({ reason, held: [{ reason: 'WaitingForVolume' }] });
+  expect(planCluster(o)).toMatchObject({ reason: 'WithdrawingMember', held: [{ reason: 'WaitingForVolume' }] });
   expect(planCluster(o).message).toContain(nameOf(which));
 });
