@@ -18,7 +18,13 @@ const again: Scenario = {
   builds: ['etcd-3.4'],
   group: 'namespace',
   // 3.4 is the one that goes by other rules.
-  run: (run) => runResizeSequence(run, 'etcd', { sizes: [3, 5, 3, 5], spec: { version: '3.4.31' } }),
+  run: (run) =>
+    runResizeSequence(run, 'etcd', {
+      sizes: [3, 5, 3, 5],
+      spec: { version: '3.4.31' },
+      // Its gRPC closes a socket with unread data after SIGTERM: https://github.com/grpc/grpc-go/issues/5358
+      tolerated: /connection reset by peer/,
+    }),
 };
 
 export const scale: readonly Scenario[] = [fromOne, again];

@@ -18,14 +18,20 @@ export async function startWriterOnEachMember(
 /** A busy machine causes these at any time. A removed member instead ends the call, or the connection. */
 const errorsOfLoad = /deadline exceeded|timed out|leader changed/;
 
-/**
- * Runs a change with one client on each member, and asserts that the members that leave fail no write. `size`: how many
- * members the cluster has afterwards. `name`: of the writer's Pod.
- */
+interface NoFailureOptions extends WriterOptions {
+  /** Of the writer's Pod. */
+  readonly name: string;
+  /** How many members the cluster has afterwards. */
+  readonly size: number;
+  /** Matches the errors that this version of etcd causes at each stop. */
+  readonly tolerated?: RegExp | undefined;
+}
+
+/** Runs a change with one client on each member, and asserts that the members that leave fail no write. */
 export async function expectNoWriteFails(
   run: ScenarioRun,
   cluster: string,
-  { size, ...options }: WriterOptions & { readonly name: string; readonly size: number },
+  { size, tolerated, ...options }: NoFailureOptions,
   change: () => Promise<void>,
 ): Promise<void> {
   const writer = await startWriterOnEachMember(run, cluster, { rate: 100, ...options });
@@ -33,6 +39,6 @@ export async function expectNoWriteFails(
   await writer.waitForWrites(50);
   const errors = (await writer.attempts()).flatMap(({ error }) => error ?? []);
   await writer.verify(size);
-  const ofRemoval = errors.filter((error) => !errorsOfLoad.test(error));
+  const ofRemoval = errors.filter((error) => !errorsOfLoad.test(error) && tolerated?.test(error) !== true);
   assertInvariant(ofRemoval.length === 0, `${ofRemoval.length} writes have failed, first with: ${ofRemoval[0]}`);
 }

@@ -14,6 +14,8 @@ export interface ResizeSequence {
   /** Sizes, the first of which the cluster is made with. */
   readonly sizes: readonly [number, ...number[]];
   readonly spec?: ClusterSpecInput;
+  /** Matches the errors of writes that a scale-down is allowed to cause. */
+  readonly tolerated?: RegExp;
 }
 
 /**
@@ -23,14 +25,16 @@ export interface ResizeSequence {
 export async function runResizeSequence(
   run: ScenarioRun,
   name: string,
-  { sizes, spec }: ResizeSequence,
+  { sizes, tolerated, spec }: ResizeSequence,
 ): Promise<void> {
   const [first, ...others] = sizes;
   const { writer } = await createClusterWithWriter(run, name, { ...spec, size: first });
   for (const [step, size] of others.entries()) {
     const resize = () => resizeWithoutRestarts(run, name, { ...spec, size });
     const isChecked = size > 1 && size < (sizes[step] ?? first);
-    await (isChecked ? expectNoWriteFails(run, name, { name: `${name}-step-${step}`, size }, resize) : resize());
+    await (isChecked
+      ? expectNoWriteFails(run, name, { name: `${name}-step-${step}`, size, tolerated }, resize)
+      : resize());
     await checkMembers(run, name, { size });
     await writer.waitForWrites(50);
   }
