@@ -50,6 +50,8 @@ const filesOfUsers = [
 /** The page on users begins with a part of a spec, which no command applies. */
 const enableAuthentication = `kubectl patch etcdclusters.etcdoperator.dev etcd --type=merge -p '{"spec":{"auth":{"enabled":true}}}'`;
 
+const applyProductionAsShop = `sed 's/ame: production/ame: shop/' manifests/samples/production.yaml | kubectl apply -f -`;
+
 describe('the commands of', () => {
   // A scenario runs the commands of the quickstart.
   const others = pages.filter((page) => page !== 'docs/quickstart.md');
@@ -63,6 +65,7 @@ describe('the commands of', () => {
       reported('etcdclusters/etcd', { clusterID: 'cafe' }),
       ...(page === 'docs/users.md' ? [enableAuthentication] : []),
       ...(page === 'docs/maintenance.md' ? ['kubectl apply -f manifests/samples/production.yaml'] : []),
+      ...(page === 'docs/on-call.md' ? [applyProductionAsShop] : []),
     ];
     await shell.run(before.map((text) => ({ text, output: '' })));
     for (const block of blocksOf(page)) {
