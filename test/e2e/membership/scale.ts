@@ -22,8 +22,8 @@ const again: Scenario = {
     runResizeSequence(run, 'etcd', {
       sizes: [3, 5, 3, 5],
       spec: { version: '3.4.31' },
-      // Its gRPC closes a socket with unread data after SIGTERM: https://github.com/grpc/grpc-go/issues/5358
-      tolerated: /connection reset by peer/,
+      // After SIGTERM, it can close a connection with a call in flight.
+      tolerated: /error reading from server/,
     }),
 };
 
