@@ -4,6 +4,7 @@ import { snapshotTakenAt } from '../../crd/helpers/snapshot-facts.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { formatShortList } from '../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { hasBackupsOnlyInStore } from '../history-coverage.ts';
 import { goodSnapshotsOf, restoreTestsOf, type RestoreTest } from '../restore-tests.ts';
 import { lastBackupTimeOf } from '../status/summary.ts';
 import { formatAge } from '../text.ts';
@@ -18,6 +19,8 @@ export function checkBackup({ cluster, snapshots = [], now }: AuditInput): Findi
   const last = Number.isFinite(at) ? { value: `${formatAge(now - at)} ago`, time: rfc3339(at) } : { value: 'none' };
   const backedUp = cluster.status?.conditions?.find(({ type }) => type === 'BackedUp');
   if (cluster.status?.plan === undefined) return unknown('The operator has not reported this yet.');
+  if (hasBackupsOnlyInStore(cluster))
+    return unknown('The cluster has not started.', 'To see what its store has, run `kubectl etcdc backups`.');
   if (backedUp === undefined || backedUp.reason === 'NoSchedule')
     return {
       ...last,

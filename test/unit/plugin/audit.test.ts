@@ -143,6 +143,11 @@ test.each<[string, Changes, object]>([
     { deletionProtection: 'Unknown' },
   ],
   ['only a manual snapshot', { spec: withoutHistory, status: { conditions: [] } }, { backup: 'Unsafe' }],
+  [
+    'the backups of a cluster that has not started are unknown',
+    { status: { clusterID: undefined, conditions: [] } },
+    { backup: 'Unknown' },
+  ],
   ['a late backup', { status: { conditions: condition('BackedUp', 'False', 'HistoryLate') } }, { backup: 'Unsafe' }],
   [
     'a plain snapshot beside recipients in the spec',
