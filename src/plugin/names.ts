@@ -1,5 +1,6 @@
 // The three ways to name an object on the command line: NAME, KIND/NAME and NAMESPACE/NAME. Pure.
 import { group, shortNames } from '../crd/kinds.ts';
+import { isNamespaceName } from '../crd/schema/patterns.ts';
 import type { Kind, KubeObject } from '../kube/objects.ts';
 import { quoteIfUnusual } from '../values/sentence.ts';
 import { CliError, nameArgument } from './kubectl.ts';
@@ -25,7 +26,7 @@ export function parseReference(word: string): ObjectReference {
   const [, first = '', name = ''] = /^([^/]+)\/([^/]+)$/.exec(word) ?? [];
   const kind = kindCalled(first);
   if (kind !== undefined) return { kind, name };
-  return /^[a-z\d]([-a-z\d]{0,61}[a-z\d])?$/.test(first) ? { namespace: first, name } : { name: word };
+  return isNamespaceName(first) ? { namespace: first, name } : { name: word };
 }
 
 /**

@@ -64,6 +64,8 @@ export const allowedClusterSizes = [0, 1, 3, 5, 7, 9] as const;
  * an option.
  */
 export const isObjectName = (name: string): boolean => name.length <= 253 && new RegExp(patterns.secretName).test(name);
+export const isNamespaceName = (name: string): boolean =>
+  name.length <= 63 && new RegExp(`^${patterns.namespace}$`).test(name);
 export const isSecretName = isObjectName;
 export const isSecretKey = (key: string): boolean => /^[\w.-]{1,253}$/.test(key);
 

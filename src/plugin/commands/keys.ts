@@ -4,7 +4,7 @@ import { mapKeyNames } from '../../crd/helpers/key-names.ts';
 import { withPreviewTarget, type KubernetesNamespace } from '../../crd/helpers/kubernetes-keys.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { KeyRestoreOutcome, RestoreKeys } from '../../crd/schema/keys.ts';
-import { patterns } from '../../crd/schema/patterns.ts';
+import { isNamespaceName } from '../../crd/schema/patterns.ts';
 import { unquote } from '../../values/sentence.ts';
 import { shellQuote } from '../../values/shell-word.ts';
 import { changesScreen, type ChangesSubject } from '../changes-screen.ts';
@@ -121,7 +121,7 @@ function parseNamespace({ options }: Invocation): KubernetesNamespace | undefine
   const { 'kubernetes-namespace': name, 'etcd-prefix': prefix } = options;
   if (name === undefined && prefix !== undefined) throw new CliError('--etcd-prefix needs --kubernetes-namespace.');
   if (name === undefined) return undefined;
-  if (!new RegExp(`^${patterns.namespace}$`).test(String(name)))
+  if (!isNamespaceName(String(name)))
     throw new CliError('--kubernetes-namespace takes the name of a namespace, such as shop.');
   if (prefix === '') throw new CliError('--etcd-prefix is empty. Write that of kube-apiserver, such as /registry.');
   return { kubernetesNamespace: String(name), ...(prefix !== undefined && { etcdPrefix: String(prefix) }) };

@@ -2,7 +2,7 @@
 import { alternativeDestination, editedDestination } from '../../crd/helpers/same-store.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
-import { allowedClusterSizes, patterns } from '../../crd/schema/patterns.ts';
+import { allowedClusterSizes, isNamespaceName } from '../../crd/schema/patterns.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
 import { shellQuote } from '../../values/shell-word.ts';
@@ -41,7 +41,7 @@ export async function createClone(
 
 function targetNamespaceOf({ options }: Invocation): string | undefined {
   const namespace = options['to-namespace']?.toString();
-  if (namespace === undefined || new RegExp(`^${patterns.namespace}$`).test(namespace)) return namespace;
+  if (namespace === undefined || isNamespaceName(namespace)) return namespace;
   throw new CliError(`${quoteIfUnusual(namespace)} is no name of a namespace.`);
 }
 

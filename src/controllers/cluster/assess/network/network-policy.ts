@@ -1,6 +1,6 @@
 // Which NetworkPolicy a cluster needs, and how the stored one differs. Pure.
 import { delegatedPrefixes } from '../../../../crd/helpers/access.ts';
-import { patterns } from '../../../../crd/schema/patterns.ts';
+import { isNamespaceName } from '../../../../crd/schema/patterns.ts';
 import type { NetworkPolicy } from '../../../../kube/objects.ts';
 import { deepEqual } from '../../../../values/deep-equal.ts';
 import { desiredNetworkPolicy, namespacesInLastRule } from '../../desired/network-policy.ts';
@@ -50,16 +50,10 @@ function policyForTenants(o: Observed, candidates: readonly string[]): NetworkPo
     operator: o.networkPolicy?.operator,
     hasFeeder: spec.standby !== undefined || (o.standby?.pods ?? []).length > 0,
     delegated: [...named].filter((name) => !name.endsWith('*') && isDelegated(name)).sort(),
+    // A role in etcd or an edited grants ConfigMap can name any text, and Kubernetes would then refuse the policy.
     tenants: candidates.filter((name) => isNamespaceName(name) && !named.has(name) && isDelegated(name)),
   });
 }
-
-/**
- * Whether this is a valid name of a namespace. A role in etcd or an edited grants ConfigMap can name any text as its
- * namespace. Kubernetes would then refuse each write of the policy.
- */
-const isNamespaceName = (name: string): boolean =>
-  name.length <= 63 && new RegExp(`^${patterns.namespace}$`).test(name);
 
 /**
  * Whether the live NetworkPolicy matches the desired one. The rules must be equal: an added rule, source or port opens

@@ -12,6 +12,7 @@ import {
   unreachable,
   voter,
   withSpec,
+  knowingNoLeader,
 } from '../../../../../support/builders/observed.ts';
 
 const follower = (short: string, ...peers: readonly string[]) =>
@@ -30,7 +31,7 @@ test('the removal of a voter waits', () => {
 
 test('where no member leads, the message says so', () => {
   const silent = running({ linearizable: true });
-  const o = observed(withSpec({ size: 1 }), members(...[a, b].map(silent).map(leaderless), c));
+  const o = observed(withSpec({ size: 1 }), members(...[a, b].map(silent).map(knowingNoLeader), c));
   expect(departuresRule.decide(o)?.message).toMatchSnapshot();
 });
 
@@ -40,9 +41,3 @@ test('the removal of a learner waits', () => {
   );
   expect(learnersRule.decide(observed(members(a, b, c, going)))?.message).toMatchSnapshot();
 });
-
-function leaderless(m: typeof a): typeof a {
-  if (!m.answer.reachable) return m;
-  const { leader: _, ...answer } = m.answer;
-  return { ...m, answer };
-}
