@@ -14,6 +14,7 @@ import { startSnapshotController } from '../../../src/controllers/snapshot/contr
 import type { EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
 import { annotations, labels, snapshotFinalizer } from '../../../src/crd/labels.ts';
+import { operationLabels } from '../../../src/crd/helpers/operation-cluster.ts';
 import { originAnnotationToWrite } from '../../../src/crd/helpers/origin.ts';
 import { KubeError } from '../../../src/errors.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
@@ -95,7 +96,11 @@ async function finish<T extends KubeObject>({ others }: AnyGround, kind: Kind<T>
 
 async function finishedOperations(env: AnyGround, changes: Partial<EtcdOperationSpec> = {}): Promise<void> {
   for (let n = 0; n < many; n += 1) {
-    const operation = { metadata: { ...at, name: `done-${String(n)}` }, spec: restartSpec(changes) };
+    const spec = restartSpec(changes);
+    const operation = {
+      metadata: { ...at, name: `done-${String(n)}`, labels: operationLabels(spec.clusterName) },
+      spec,
+    };
     await finish(env, etcdOperations, operation, { completionTime: rfc3339(env.now) });
   }
 }
