@@ -861,7 +861,7 @@ spec:
                       enum:
                         - Never
                         - Automatic
-                      description: "Automatic: if the loss of one node or zone would end the quorum for 10 minutes, the operator replaces a healthy member by one in a better place. Maintenance windows apply. Never: the operator only warns. Default: Never."
+                      description: "Automatic: if the quorum has depended on one node or zone for 10 minutes (--rebalance-delay of the operator), the operator replaces a healthy member by one in a better place. Maintenance windows apply. Never: the operator only warns. Default: Never."
                   x-kubernetes-map-type: atomic
                 etcd:
                   description: Settings of etcd. Fields that you leave out keep the default of etcd, or the default that the field names.
@@ -1003,7 +1003,7 @@ spec:
                           optionalOldSelf: true
                       x-kubernetes-map-type: atomic
                 integrity:
-                  description: What happens if the data of members differs. The operator compares the hash of all data that etcd keeps of each compaction (from 3.5 on).
+                  description: What happens if the data of members differs. From 3.5 on, etcd hashes all data at each compaction, and the operator compares these hashes.
                   default:
                     checkAtBoot: true
                     onCorruption: Replace
@@ -1059,12 +1059,12 @@ spec:
                             - Manual
                             - Survivor
                             - Snapshot
-                          description: "Manual: the operator waits for an EtcdOperation of type RecoverQuorum. Survivor: the cluster continues with the data of the member that has most. Writes that only lost members had are then lost. Snapshot: the same, and if no member has data, the cluster goes back to its newest verified snapshot. Default: Manual."
+                          description: "Manual: the operator waits for an EtcdOperation of type RecoverQuorum. Survivor: the cluster continues with the data of the member that has most. Writes that only lost members had are then lost. Snapshot: the same, and if no member has data, the operator restores the newest verified snapshot, or else the newest one. With backup.history, it replays the continuous backup up to the last recorded write. Default: Manual."
                           default: Manual
                         after:
                           type: string
                           maxLength: 16
-                          description: "How long the operator waits before it does that, such as 30m or 1d. Default: 30m."
+                          description: "How long the operator waits before it follows the policy Survivor or Snapshot, such as 30m or 1d. Default: 30m."
                           default: 30m
                           x-kubernetes-validations:
                             - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 1.0 && s <= 3599996400.0)))"
@@ -1550,7 +1550,7 @@ spec:
                           - prefix
                   nullable: true
                 maintenance:
-                  description: When the operator can restart members for a change.
+                  description: When the operator can restart members for a change, and when it defragments their databases.
                   type: object
                   properties:
                     windows:
@@ -1669,7 +1669,7 @@ spec:
                                   message: "write only scheme and host, such as https://minio.example.com: no user, no query, and the bucket in its own field"
                             pathStyle:
                               type: boolean
-                              description: The bucket is part of the path, and not of the host name. Most own stores need that.
+                              description: "The bucket is part of the path, and not of the host name. Most self-hosted stores need that. Default: false."
                               default: false
                             checksums:
                               type: string
@@ -1688,7 +1688,7 @@ spec:
                             storageClass:
                               type: string
                               maxLength: 64
-                              description: "Storage class of the data, such as STANDARD_IA. Not one of an archive. Default: that of the bucket."
+                              description: "Storage class of the data, such as STANDARD_IA. GLACIER and DEEP_ARCHIVE are refused. Default: that of the bucket."
                               x-kubernetes-validations:
                                 - rule: self.matches('^[A-Za-z0-9_.-]+$')
                                   message: storageClass must be the name of a class of the store, such as STANDARD_IA
@@ -1761,7 +1761,7 @@ spec:
                       required:
                         - type
                     encryption:
-                      description: Who can open the snapshots.
+                      description: Who can decrypt the snapshots.
                       type: object
                       properties:
                         recipients:
@@ -2022,7 +2022,7 @@ spec:
                                           message: "write only scheme and host, such as https://minio.example.com: no user, no query, and the bucket in its own field"
                                     pathStyle:
                                       type: boolean
-                                      description: The bucket is part of the path, and not of the host name. Most own stores need that.
+                                      description: "The bucket is part of the path, and not of the host name. Most self-hosted stores need that. Default: false."
                                       default: false
                                     checksums:
                                       type: string
@@ -2041,7 +2041,7 @@ spec:
                                     storageClass:
                                       type: string
                                       maxLength: 64
-                                      description: "Storage class of the data, such as STANDARD_IA. Not one of an archive. Default: that of the bucket."
+                                      description: "Storage class of the data, such as STANDARD_IA. GLACIER and DEEP_ARCHIVE are refused. Default: that of the bucket."
                                       x-kubernetes-validations:
                                         - rule: self.matches('^[A-Za-z0-9_.-]+$')
                                           message: storageClass must be the name of a class of the store, such as STANDARD_IA
@@ -2149,7 +2149,7 @@ spec:
                             - Newest
                             - Time
                             - Revision
-                          description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the point in time in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot, except that no recorded write of location.cluster is left out."
+                          description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the point in time in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot. But if location.cluster has recorded writes after its newest snapshot, a new cluster takes Newest, and a restore in place is refused."
                         time:
                           type: string
                           format: date-time
@@ -2162,7 +2162,7 @@ spec:
                           maximum: 9007199254740991
                         acceptLoss:
                           type: boolean
-                          description: "For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
+                          description: "If the store lacks objects, as a replicated bucket can, the restore stops before the first missing one. In a restore, this needs the target Newest. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
                         decryptionSecret:
                           type: string
                           maxLength: 253
@@ -2170,7 +2170,7 @@ spec:
                         revisionJump:
                           type: integer
                           format: int32
-                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: up to a revision of 13 or 14 digits that follows the clock, so that no restore uses a revision twice. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
+                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: the cluster continues at a revision of 13 or 14 digits that is derived from the clock, so that no restore uses a revision twice. Versions of etcd before 3.4.27 skip none. A point-in-time recovery in place always has the default."
                           minimum: 0
                         auth:
                           type: string
@@ -2181,7 +2181,7 @@ spec:
                       required:
                         - source
                     fromBackup:
-                      description: "Disaster recovery: a cluster that is created without data restores the newest state from its own folder in backup.destination. You can add, change and remove this at any time. Retained PVCs, bootstrap.restore and standby go first."
+                      description: "Disaster recovery: a cluster that is created without data restores the newest state from its own folder in backup.destination. You can add, change and remove this at any time. Retained PVCs, bootstrap.restore and standby take precedence."
                       type: object
                       properties:
                         policy:
@@ -2197,7 +2197,7 @@ spec:
                           description: "Name of a Secret in the same namespace, with private keys of age. The names of its keys do not matter. Default: the snapshot is not encrypted."
                         acceptLoss:
                           type: boolean
-                          description: "For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
+                          description: "If the store lacks objects, as a replicated bucket can, the restore stops before the first missing one. In a restore, this needs the target Newest. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
                       x-kubernetes-map-type: atomic
                   default: {}
                 standby:
@@ -2805,7 +2805,7 @@ spec:
                 zoneFailuresTolerated:
                   type: integer
                   format: int32
-                  description: The same for zones. Also absent if the zone of a voter is unknown.
+                  description: How many zones can fail now without a stop of writes. Also absent if the zone of a voter is unknown.
                 leader:
                   type: string
                   maxLength: 253
@@ -2845,7 +2845,7 @@ spec:
                     size:
                       type: string
                       maxLength: 32
-                      description: The same, or the larger size to which the volumes have grown.
+                      description: The value of spec.storage.size, or the larger size to which the volumes have grown.
                     backendQuota:
                       type: string
                       maxLength: 32
@@ -3302,7 +3302,7 @@ spec:
                       maxLength: 1024
                       description: "The snapshot that the cluster started with: the name of its manifest in the store, or of the plain file."
                     reached:
-                      description: What a point-in-time recovery or a restore of a plain file has brought.
+                      description: The revision and time that a point-in-time recovery or a restore of a plain file has reached.
                       type: object
                       properties:
                         revision:
@@ -3343,7 +3343,7 @@ spec:
                     - members
                     - storage
                 restore:
-                  description: The restore that an EtcdOperation asks for. Absent when the new data serves, and without such an EtcdOperation.
+                  description: The restore in place that an EtcdOperation or spec.recovery.quorumLoss asks for. Absent once the new data serves.
                   type: object
                   properties:
                     operation:
@@ -3437,7 +3437,7 @@ spec:
                           maxLength: 1024
                           description: "The snapshot that the cluster started with: the name of its manifest in the store, or of the plain file."
                         reached:
-                          description: What a point-in-time recovery or a restore of a plain file has brought.
+                          description: The revision and time that a point-in-time recovery or a restore of a plain file has reached.
                           type: object
                           properties:
                             revision:
@@ -3927,7 +3927,7 @@ spec:
                     until:
                       type: string
                       format: date-time
-                      description: The end of the recovery window. The store is up to a minute further.
+                      description: The end of the recovery window. The store can have up to a minute of later writes.
                     interruptions:
                       type: array
                       maxItems: 16
@@ -4057,7 +4057,7 @@ spec:
                     previousClientMode:
                       type: string
                       maxLength: 253
-                      description: The same for clientMode.
+                      description: "While clientMode is Changing: the last mode that all members had."
                     clientSecret:
                       type: string
                       maxLength: 253
@@ -4198,7 +4198,7 @@ spec:
                       type:
                         type: string
                         maxLength: 316
-                        description: The aspect.
+                        description: Name of the condition.
                       status:
                         type: string
                         maxLength: 253

@@ -79,7 +79,8 @@ function propertiesOf(schema: TSchema): Record<string, TSchema> {
 
 /** A field's type as the API reference shows it, such as `list`, `time` or the values of an enum. */
 function typeOf(schema: TSchema): string {
-  if (Array.isArray(schema['enum'])) return schema['enum'].map((value) => `\`${String(value)}\``).join(', ');
+  if (Array.isArray(schema['enum']))
+    return schema['enum'].map((value) => `\`${value === '' ? '""' : String(value)}\``).join(', ');
   if (schema['format'] === 'date-time') return 'time';
   if (schema['type'] === 'array') return 'list';
   if (schema['additionalProperties'] !== undefined) return 'map';

@@ -129,7 +129,7 @@ spec:
                     - RestoreKeys
                     - RotateCertificates
                     - Switch
-                  description: "AnalyzeUsage: the status gets what fills the database, and what is written most. CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier point in time come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, replicates the last ones, compares the data, and takes over."
+                  description: "AnalyzeUsage: reports what fills the database, and what is written most. The status gets the totals, and a Secret the names of keys. CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures latency and throughput. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier point in time come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, replicates the last ones, compares the data, and takes over."
                 ignoreWindow:
                   type: boolean
                   description: "For Restart and Defragment: start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. For CheckPerformance: faults happen also outside of the windows. Default: false."
@@ -145,7 +145,7 @@ spec:
                 clusterID:
                   type: string
                   maxLength: 32
-                  description: "For the types RecoverQuorum, ReplaceMember, Restore, RestoreKeys and Switch: the cluster ID, as in status.clusterID of the EtcdCluster. With another ID, the operator refuses the task. So the task never runs for another etcd cluster, and never twice."
+                  description: "For the types RecoverQuorum, ReplaceMember, Restore, RestoreKeys and Switch: the cluster ID, as in status.clusterID of the EtcdCluster. With another ID, the operator refuses the task. So the task never runs for another etcd cluster. A Restore or RecoverQuorum changes the ID, so applying it again changes nothing."
                   minLength: 1
                 restore:
                   description: "For the type Restore: the snapshot that replaces the data."
@@ -246,7 +246,7 @@ spec:
                                       message: "write only scheme and host, such as https://minio.example.com: no user, no query, and the bucket in its own field"
                                 pathStyle:
                                   type: boolean
-                                  description: The bucket is part of the path, and not of the host name. Most own stores need that.
+                                  description: "The bucket is part of the path, and not of the host name. Most self-hosted stores need that. Default: false."
                                   default: false
                                 checksums:
                                   type: string
@@ -265,7 +265,7 @@ spec:
                                 storageClass:
                                   type: string
                                   maxLength: 64
-                                  description: "Storage class of the data, such as STANDARD_IA. Not one of an archive. Default: that of the bucket."
+                                  description: "Storage class of the data, such as STANDARD_IA. GLACIER and DEEP_ARCHIVE are refused. Default: that of the bucket."
                                   x-kubernetes-validations:
                                     - rule: self.matches('^[A-Za-z0-9_.-]+$')
                                       message: storageClass must be the name of a class of the store, such as STANDARD_IA
@@ -373,7 +373,7 @@ spec:
                         - Newest
                         - Time
                         - Revision
-                      description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the point in time in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot, except that no recorded write of location.cluster is left out."
+                      description: "The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the point in time in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot. But if location.cluster has recorded writes after its newest snapshot, a new cluster takes Newest, and a restore in place is refused."
                     time:
                       type: string
                       format: date-time
@@ -386,7 +386,7 @@ spec:
                       maximum: 9007199254740991
                     acceptLoss:
                       type: boolean
-                      description: "For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
+                      description: "If the store lacks objects, as a replicated bucket can, the restore stops before the first missing one. In a restore, this needs the target Newest. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
                     decryptionSecret:
                       type: string
                       maxLength: 253
@@ -394,7 +394,7 @@ spec:
                     revisionJump:
                       type: integer
                       format: int32
-                      description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: up to a revision of 13 or 14 digits that follows the clock, so that no restore uses a revision twice. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
+                      description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: the cluster continues at a revision of 13 or 14 digits that is derived from the clock, so that no restore uses a revision twice. Versions of etcd before 3.4.27 skip none. A point-in-time recovery in place always has the default."
                       minimum: 0
                     auth:
                       type: string
@@ -451,7 +451,7 @@ spec:
                       enum:
                         - Time
                         - Revision
-                      description: "Which field names the recovery target: time or revision. Default, only for kubernetesNamespace: the last revision before its newest deletion began."
+                      description: "Which field names the recovery target: time or revision. Required with prefix or key. Default with kubernetesNamespace: the last revision before its newest deletion began."
                     time:
                       type: string
                       format: date-time
@@ -500,7 +500,7 @@ spec:
                     kubernetesNamespace:
                       type: string
                       maxLength: 63
-                      description: "Instead of key: the own key of this namespace, of a Kubernetes control plane that keeps its data in this cluster."
+                      description: "Instead of key: a namespace of a Kubernetes control plane that keeps its data in this cluster. Only the changes of the Namespace object are listed."
                       x-kubernetes-validations:
                         - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                           message: kubernetesNamespace must be the name of a namespace, such as shop
@@ -630,7 +630,7 @@ spec:
                 result:
                   type: string
                   maxLength: 253
-                  description: Succeeded or Refused. A CheckPerformance with the verdict Unclear or WritesLost has Failed, as has an AnalyzeUsage without a report. Absent until the task has ended.
+                  description: "Succeeded, Refused or Failed. Failed: a CheckPerformance with the verdict Unclear or WritesLost, or an AnalyzeUsage without a report. Refused: the task was not done, or not completely, as after the rollback of a Switch. Absent until the task has ended."
                 message:
                   type: string
                   maxLength: 4096
@@ -691,7 +691,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -711,7 +711,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -731,7 +731,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -751,7 +751,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -771,7 +771,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -833,7 +833,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -853,7 +853,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -873,7 +873,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -893,7 +893,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -913,7 +913,7 @@ spec:
                         names:
                           type: array
                           maxItems: 20
-                          description: "Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle."
+                          description: "Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle."
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
@@ -1043,7 +1043,7 @@ spec:
                     p99:
                       type: string
                       maxLength: 32
-                      description: The same for 99 % of them. Such as 12ms or 1.5s.
+                      description: Of the acknowledged writes, 99 % had their answer this long after they were due. Such as 12ms or 1.5s.
                     longestGap:
                       type: string
                       maxLength: 32
@@ -1168,7 +1168,7 @@ spec:
                           name:
                             type: string
                             maxLength: 1024
-                            description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                            description: The key or prefix. A name with special characters is quoted and escaped, and a long one is shortened in the middle.
                           writers:
                             type: array
                             maxItems: 3
@@ -1225,7 +1225,7 @@ spec:
                           name:
                             type: string
                             maxLength: 1024
-                            description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                            description: The key or prefix. A name with special characters is quoted and escaped, and a long one is shortened in the middle.
                           writers:
                             type: array
                             maxItems: 3
@@ -1258,7 +1258,7 @@ spec:
                           name:
                             type: string
                             maxLength: 1024
-                            description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                            description: The key or prefix. A name with special characters is quoted and escaped, and a long one is shortened in the middle.
                           writers:
                             type: array
                             maxItems: 3
@@ -1291,7 +1291,7 @@ spec:
                           name:
                             type: string
                             maxLength: 1024
-                            description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                            description: The key or prefix. A name with special characters is quoted and escaped, and a long one is shortened in the middle.
                           writers:
                             type: array
                             maxItems: 3
@@ -1336,7 +1336,7 @@ spec:
                               name:
                                 type: string
                                 maxLength: 1024
-                                description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                                description: The key or prefix. A name with special characters is quoted and escaped, and a long one is shortened in the middle.
                               writers:
                                 type: array
                                 maxItems: 3
@@ -1369,7 +1369,7 @@ spec:
                               name:
                                 type: string
                                 maxLength: 1024
-                                description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                                description: The key or prefix. A name with special characters is quoted and escaped, and a long one is shortened in the middle.
                               writers:
                                 type: array
                                 maxItems: 3
@@ -1429,7 +1429,7 @@ spec:
                       type:
                         type: string
                         maxLength: 316
-                        description: The aspect.
+                        description: Name of the condition.
                       status:
                         type: string
                         maxLength: 253

@@ -282,7 +282,7 @@ spec:
                       type:
                         type: string
                         maxLength: 316
-                        description: The aspect.
+                        description: Name of the condition.
                       status:
                         type: string
                         maxLength: 253

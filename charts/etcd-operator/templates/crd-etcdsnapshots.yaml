@@ -149,7 +149,7 @@ spec:
                               message: "write only scheme and host, such as https://minio.example.com: no user, no query, and the bucket in its own field"
                         pathStyle:
                           type: boolean
-                          description: The bucket is part of the path, and not of the host name. Most own stores need that.
+                          description: "The bucket is part of the path, and not of the host name. Most self-hosted stores need that. Default: false."
                           default: false
                         checksums:
                           type: string
@@ -168,7 +168,7 @@ spec:
                         storageClass:
                           type: string
                           maxLength: 64
-                          description: "Storage class of the data, such as STANDARD_IA. Not one of an archive. Default: that of the bucket."
+                          description: "Storage class of the data, such as STANDARD_IA. GLACIER and DEEP_ARCHIVE are refused. Default: that of the bucket."
                           x-kubernetes-validations:
                             - rule: self.matches('^[A-Za-z0-9_.-]+$')
                               message: storageClass must be the name of a class of the store, such as STANDARD_IA
@@ -248,7 +248,7 @@ spec:
                   description: "How the data is compressed. Default: Zstd."
                   default: Zstd
                 encryption:
-                  description: Who can open the snapshots.
+                  description: Who can decrypt the snapshots.
                   type: object
                   properties:
                     recipients:
@@ -508,7 +508,7 @@ spec:
                       type:
                         type: string
                         maxLength: 316
-                        description: The aspect.
+                        description: Name of the condition.
                       status:
                         type: string
                         maxLength: 253

@@ -262,7 +262,7 @@ spec:
                                       message: "write only scheme and host, such as https://minio.example.com: no user, no query, and the bucket in its own field"
                                 pathStyle:
                                   type: boolean
-                                  description: The bucket is part of the path, and not of the host name. Most own stores need that.
+                                  description: "The bucket is part of the path, and not of the host name. Most self-hosted stores need that. Default: false."
                                   default: false
                                 checksums:
                                   type: string
@@ -281,7 +281,7 @@ spec:
                                 storageClass:
                                   type: string
                                   maxLength: 64
-                                  description: "Storage class of the data, such as STANDARD_IA. Not one of an archive. Default: that of the bucket."
+                                  description: "Storage class of the data, such as STANDARD_IA. GLACIER and DEEP_ARCHIVE are refused. Default: that of the bucket."
                                   x-kubernetes-validations:
                                     - rule: self.matches('^[A-Za-z0-9_.-]+$')
                                       message: storageClass must be the name of a class of the store, such as STANDARD_IA
@@ -361,7 +361,7 @@ spec:
                           description: "How the data is compressed. Default: Zstd."
                           default: Zstd
                         encryption:
-                          description: Who can open the snapshots.
+                          description: Who can decrypt the snapshots.
                           type: object
                           properties:
                             recipients:
@@ -435,7 +435,7 @@ spec:
                 lastVerifiedTime:
                   type: string
                   format: date-time
-                  description: The same for the newest verified snapshot.
+                  description: When the newest verified snapshot of the cluster began.
                 lastSnapshot:
                   type: string
                   maxLength: 63
@@ -471,7 +471,7 @@ spec:
                       type:
                         type: string
                         maxLength: 316
-                        description: The aspect.
+                        description: Name of the condition.
                       status:
                         type: string
                         maxLength: 253

@@ -10,7 +10,7 @@ import { patterns } from './patterns.ts';
 import { envVarSchema } from './pod-additions.ts';
 import { flag, list, memoryUnitRule, object, opaque, quantities, strings, text, unlessStored } from './schema.ts';
 
-export const encryptionSchema = object('Who can open the snapshots.', {
+export const encryptionSchema = object('Who can decrypt the snapshots.', {
   recipients: list(
     'Public keys of age. At most 16. An empty list: no encryption.',
     text('A public key, as age-keygen prints it.', {

@@ -52,7 +52,7 @@ export const bootstrapStatusSchema = object(
 );
 
 export const restoreStatusSchema = object(
-  'The restore that an EtcdOperation asks for. Absent when the new data serves, and without such an EtcdOperation.',
+  'The restore in place that an EtcdOperation or spec.recovery.quorumLoss asks for. Absent once the new data serves.',
   {
     operation: Type.Optional(
       text('Name of the EtcdOperation. Absent if spec.recovery.quorumLoss asks for this.', { maxLength: 63 }),

@@ -79,7 +79,7 @@ export const checkStatusSchema = object('For the type CheckPerformance: what the
   advice: Type.Optional(text('Why the verdict is not Good, and what to change.', { maxLength: 1024 })),
   writesPerSecond: optionalCount('Acknowledged writes a second.'),
   p50: optionalLatency('Half of the acknowledged writes had their answer this long after they were due.'),
-  p99: optionalLatency('The same for 99 % of them.'),
+  p99: optionalLatency('Of the acknowledged writes, 99 % had their answer this long after they were due.'),
   longestGap: optionalLatency('The longest time in which a write was due, and none was acknowledged.'),
   acknowledged: optionalCount('Writes that etcd has acknowledged.'),
   unanswered: optionalCount('The other writes. Such a write is possibly stored, and never counts as lost.'),

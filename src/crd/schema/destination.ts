@@ -28,9 +28,12 @@ const s3Fields = {
       rules: [{ rule: "self.matches('^https?://[^/?#@]+/?$')", message: messages.storeURL }],
     }),
   ),
-  pathStyle: flag('The bucket is part of the path, and not of the host name. Most own stores need that.', {
-    default: false,
-  }),
+  pathStyle: flag(
+    'The bucket is part of the path, and not of the host name. Most self-hosted stores need that. Default: false.',
+    {
+      default: false,
+    },
+  ),
   checksums: Type.Optional(
     choice(
       'Always: the client adds a checksum to each part. WhenRequired: only if the bucket refuses a part without one, as with Object Lock. Default: WhenRequired with an endpoint, otherwise Always.',
@@ -42,13 +45,16 @@ const s3Fields = {
     'accessKeyID, secretAccessKey and optionally sessionToken. Names such as AWS_ACCESS_KEY_ID work too',
   ),
   storageClass: Type.Optional(
-    text('Storage class of the data, such as STANDARD_IA. Not one of an archive. Default: that of the bucket.', {
-      maxLength: 64,
-      rules: [
-        { rule: "self.matches('^[A-Za-z0-9_.-]+$')", message: messages.storageClassForm },
-        { rule: "!(self.upperAscii() in ['GLACIER', 'DEEP_ARCHIVE'])", message: messages.storageClassArchive },
-      ],
-    }),
+    text(
+      'Storage class of the data, such as STANDARD_IA. GLACIER and DEEP_ARCHIVE are refused. Default: that of the bucket.',
+      {
+        maxLength: 64,
+        rules: [
+          { rule: "self.matches('^[A-Za-z0-9_.-]+$')", message: messages.storageClassForm },
+          { rule: "!(self.upperAscii() in ['GLACIER', 'DEEP_ARCHIVE'])", message: messages.storageClassArchive },
+        ],
+      },
+    ),
   ),
   encryption: Type.Optional(
     choice(

@@ -69,7 +69,7 @@ const resourcesSchema = object(
 );
 
 const integritySchema = object(
-  'What happens if the data of members differs. The operator compares the hash of all data that etcd keeps of each compaction (from 3.5 on).',
+  'What happens if the data of members differs. From 3.5 on, etcd hashes all data at each compaction, and the operator compares these hashes.',
   {
     checkAtBoot: flag(
       'The data of a member that starts is compared with that of the other members. A new Pod gets clients only after that. A change restarts the members, one at a time. Default: true.',

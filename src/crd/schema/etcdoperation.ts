@@ -105,7 +105,7 @@ const operationSpecSchema = object(
       rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.operationCluster }],
     }),
     type: choice(
-      'AnalyzeUsage: the status gets what fills the database, and what is written most. CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier point in time come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, replicates the last ones, compares the data, and takes over.',
+      'AnalyzeUsage: reports what fills the database, and what is written most. The status gets the totals, and a Secret the names of keys. CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures latency and throughput. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier point in time come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, replicates the last ones, compares the data, and takes over.',
       operationTypeNames,
     ),
     ignoreWindow: flag(
@@ -128,7 +128,7 @@ const operationSpecSchema = object(
     ),
     clusterID: Type.Optional(
       text(
-        'For the types RecoverQuorum, ReplaceMember, Restore, RestoreKeys and Switch: the cluster ID, as in status.clusterID of the EtcdCluster. With another ID, the operator refuses the task. So the task never runs for another etcd cluster, and never twice.',
+        'For the types RecoverQuorum, ReplaceMember, Restore, RestoreKeys and Switch: the cluster ID, as in status.clusterID of the EtcdCluster. With another ID, the operator refuses the task. So the task never runs for another etcd cluster. A Restore or RecoverQuorum changes the ID, so applying it again changes nothing.',
         { minLength: 1, maxLength: 32 },
       ),
     ),
@@ -173,7 +173,7 @@ const operationStatusSchema = object(
     ),
     result: Type.Optional(
       openEnum<OperationResult>(
-        'Succeeded or Refused. A CheckPerformance with the verdict Unclear or WritesLost has Failed, as has an AnalyzeUsage without a report. Absent until the task has ended.',
+        'Succeeded, Refused or Failed. Failed: a CheckPerformance with the verdict Unclear or WritesLost, or an AnalyzeUsage without a report. Refused: the task was not done, or not completely, as after the rollback of a Switch. Absent until the task has ended.',
       ),
     ),
     message: Type.Optional(text('The progress, and what the task waits for.', { maxLength: 4096 })),

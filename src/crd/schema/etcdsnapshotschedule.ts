@@ -94,7 +94,7 @@ const scheduleStatusSchema = object(
     lastSuccessfulTime: Type.Optional(
       time('When the newest good snapshot of the cluster began. The snapshot has all earlier writes.'),
     ),
-    lastVerifiedTime: Type.Optional(time('The same for the newest verified snapshot.')),
+    lastVerifiedTime: Type.Optional(time('When the newest verified snapshot of the cluster began.')),
     lastSnapshot: Type.Optional(text('Name of the newest good EtcdSnapshot of the cluster.', { maxLength: 63 })),
     earlierClusterID: Type.Optional(
       text('An earlier etcd cluster with snapshots in the same folder, whose data this cluster possibly lacks.', {

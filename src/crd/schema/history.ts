@@ -56,7 +56,7 @@ export const backupStatusSchema = object(
   'The recovery window: the times to which the cluster can be restored. The operator writes this once a minute, and at once for an interruption. Absent without spec.backup.history.',
   {
     from: Type.Optional(time('The start of the recovery window. Absent until the history has a snapshot.')),
-    until: Type.Optional(time('The end of the recovery window. The store is up to a minute further.')),
+    until: Type.Optional(time('The end of the recovery window. The store can have up to a minute of later writes.')),
     interruptions: Type.Optional(
       list('The newest 16 interruptions, the oldest first.', interruptionSchema, maxListedSpans),
     ),

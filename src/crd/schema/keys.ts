@@ -48,7 +48,7 @@ export const restoreKeysSchema = object(
     ),
     target: Type.Optional(
       choice(
-        'Which field names the recovery target: time or revision. Default, only for kubernetesNamespace: the last revision before its newest deletion began.',
+        'Which field names the recovery target: time or revision. Required with prefix or key. Default with kubernetesNamespace: the last revision before its newest deletion began.',
         ['Time', 'Revision'],
       ),
     ),
@@ -91,7 +91,7 @@ export const listChangesSchema = object(
   {
     key: Type.Optional(keyField('The whole name of the key.', messages.keysEmptyKey)),
     ...namespaceFields(
-      'Instead of key: the own key of this namespace, of a Kubernetes control plane that keeps its data in this cluster.',
+      'Instead of key: a namespace of a Kubernetes control plane that keeps its data in this cluster. Only the changes of the Namespace object are listed.',
     ),
     time: Type.Optional(time('Only changes up to this point in time count. Default: up to the end of the history.')),
     revision: Type.Optional(
@@ -111,7 +111,7 @@ const keyGroupSchema = (description: string) =>
   object(description, {
     count: int64Schema('Number of keys.'),
     names: list(
-      'Empty in the status. In the Secret of the operation: the first names. An unusual name is in quotes and has codes, and a long one lacks its middle.',
+      'Empty in the status. In the Secret of the operation: the first names. A name with special characters is quoted and escaped, and a long one is shortened in the middle.',
       text('Name of a key.', { maxLength: 1024 }),
       20,
     ),

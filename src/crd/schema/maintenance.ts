@@ -58,15 +58,18 @@ const defragmentSchema = object('When the operator gives unused space of databas
   ),
 });
 
-export const maintenanceSchema = object('When the operator can restart members for a change.', {
-  windows: Type.Optional(
-    list(
-      'The operator restarts members for a change only while a window is open, and checks this before each member. Repairs, new members and a cold start never wait. Default: always.',
-      windowSchema,
-      maxWindows,
-      [],
-      { rules: windowRules },
+export const maintenanceSchema = object(
+  'When the operator can restart members for a change, and when it defragments their databases.',
+  {
+    windows: Type.Optional(
+      list(
+        'The operator restarts members for a change only while a window is open, and checks this before each member. Repairs, new members and a cold start never wait. Default: always.',
+        windowSchema,
+        maxWindows,
+        [],
+        { rules: windowRules },
+      ),
     ),
-  ),
-  defragment: Type.Optional(defragmentSchema),
-});
+    defragment: Type.Optional(defragmentSchema),
+  },
+);

@@ -8,7 +8,7 @@ export type FailureDomain = 'node' | 'zone';
 export const placementSchema = object('What the operator does about members that share a node or a zone.', {
   rebalance: Type.Optional(
     choice(
-      'Automatic: if the loss of one node or zone would end the quorum for 10 minutes, the operator replaces a healthy member by one in a better place. Maintenance windows apply. Never: the operator only warns. Default: Never.',
+      'Automatic: if the quorum has depended on one node or zone for 10 minutes (--rebalance-delay of the operator), the operator replaces a healthy member by one in a better place. Maintenance windows apply. Never: the operator only warns. Default: Never.',
       ['Never', 'Automatic'],
     ),
   ),

@@ -8,12 +8,12 @@ export const quorumLossSpecSchema = object(
   'What the operator does after the data of so many members is lost or damaged that the others are no quorum. The operator never gives up members that can come back, and damaged members only if an intact voter runs.',
   {
     policy: choice(
-      'Manual: the operator waits for an EtcdOperation of type RecoverQuorum. Survivor: the cluster continues with the data of the member that has most. Writes that only lost members had are then lost. Snapshot: the same, and if no member has data, the cluster goes back to its newest verified snapshot. Default: Manual.',
+      'Manual: the operator waits for an EtcdOperation of type RecoverQuorum. Survivor: the cluster continues with the data of the member that has most. Writes that only lost members had are then lost. Snapshot: the same, and if no member has data, the operator restores the newest verified snapshot, or else the newest one. With backup.history, it replays the continuous backup up to the last recorded write. Default: Manual.',
       ['Manual', 'Survivor', 'Snapshot'],
       { default: 'Manual' },
     ),
     after: durationSchema(
-      'How long the operator waits before it does that, such as 30m or 1d. Default: 30m.',
+      'How long the operator waits before it follows the policy Survivor or Snapshot, such as 30m or 1d. Default: 30m.',
       messages.quorumLossAfter,
       { default: '30m' },
     ),

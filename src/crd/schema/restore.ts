@@ -43,7 +43,7 @@ const locationSchema = object(
 
 const acceptLossField = Type.Optional(
   flag(
-    'For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false.',
+    'If the store lacks objects, as a replicated bucket can, the restore stops before the first missing one. In a restore, this needs the target Newest. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false.',
   ),
 );
 
@@ -60,7 +60,7 @@ const decryptionSecretField = Type.Optional(
 const recoveryTargetFields = {
   target: Type.Optional(
     choice(
-      'The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the point in time in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot, except that no recorded write of location.cluster is left out.',
+      'The recovery target, also for point-in-time recovery. Snapshot: to the snapshot. Newest: to the last write in the history of the saved cluster (its backup.history). Time, Revision: to the point in time in the field with that name. With a history, the source only names that history, and the operator chooses the snapshot to begin with. Default: Snapshot. But if location.cluster has recorded writes after its newest snapshot, a new cluster takes Newest, and a restore in place is refused.',
       ['Snapshot', 'Newest', 'Time', 'Revision'],
     ),
   ),
@@ -120,7 +120,7 @@ const buildRestoreSchema = (description: string, ...rules: readonly (typeof defa
       decryptionSecret: decryptionSecretField,
       revisionJump: Type.Optional(
         integer(
-          'Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: up to a revision of 13 or 14 digits that follows the clock, so that no restore uses a revision twice. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default.',
+          'Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: the cluster continues at a revision of 13 or 14 digits that is derived from the clock, so that no restore uses a revision twice. Versions of etcd before 3.4.27 skip none. A point-in-time recovery in place always has the default.',
           { minimum: 0 },
         ),
       ),
@@ -153,7 +153,7 @@ export const inPlaceRestoreSchema = buildRestoreSchema(
 );
 
 export const fromBackupSchema = object(
-  'Disaster recovery: a cluster that is created without data restores the newest state from its own folder in backup.destination. You can add, change and remove this at any time. Retained PVCs, bootstrap.restore and standby go first.',
+  'Disaster recovery: a cluster that is created without data restores the newest state from its own folder in backup.destination. You can add, change and remove this at any time. Retained PVCs, bootstrap.restore and standby take precedence.',
   {
     policy: Type.Optional(
       choice(
@@ -168,20 +168,23 @@ export const fromBackupSchema = object(
 
 const shortTextField = (description: string) => text(description, { maxLength: 32 });
 
-export const reachedSchema = object('What a point-in-time recovery or a restore of a plain file has brought.', {
-  revision: shortTextField('The last revision of the data, before the jump of revisions.'),
-  time: Type.Optional(time('The data is that of this point in time. Absent for a plain file.')),
-  clusterID: Type.Optional(shortTextField('The etcd cluster that had the data. Absent for a plain file.')),
-  comparedRevision: Type.Optional(
-    shortTextField(
-      'The last revision at which the restore had the same hash as the history. Absent if it passed no hash.',
+export const reachedSchema = object(
+  'The revision and time that a point-in-time recovery or a restore of a plain file has reached.',
+  {
+    revision: shortTextField('The last revision of the data, before the jump of revisions.'),
+    time: Type.Optional(time('The data is that of this point in time. Absent for a plain file.')),
+    clusterID: Type.Optional(shortTextField('The etcd cluster that had the data. Absent for a plain file.')),
+    comparedRevision: Type.Optional(
+      shortTextField(
+        'The last revision at which the restore had the same hash as the history. Absent if it passed no hash.',
+      ),
     ),
-  ),
-  warning: Type.Optional(
-    text('Why the data is possibly less than you expect, or what clients can miss.', { maxLength: 1024 }),
-  ),
-  readTime: time('When the restore began to read the store.'),
-});
+    warning: Type.Optional(
+      text('Why the data is possibly less than you expect, or what clients can miss.', { maxLength: 1024 }),
+    ),
+    readTime: time('When the restore began to read the store.'),
+  },
+);
 
 /** The revision and time that a point-in-time restore, or a restore of a plain file, has reached. */
 export type ReachedStatus = Static<typeof reachedSchema>;

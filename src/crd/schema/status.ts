@@ -140,7 +140,7 @@ const tlsStatusSchema = object('How the members use TLS. Without members: how th
       'While peerMode is Changing: the last mode that all members had. Without a mode in the spec, they return to it.',
     ),
   ),
-  previousClientMode: Type.Optional(openEnum('The same for clientMode.')),
+  previousClientMode: Type.Optional(openEnum('While clientMode is Changing: the last mode that all members had.')),
   clientSecret: Type.Optional(
     text('The Secret with a certificate for applications: tls.crt, tls.key, and ca.crt to check the members.'),
   ),
@@ -172,7 +172,7 @@ const stepStatusSchema = object(
 );
 
 export const conditionSchema = object('One aspect of the state.', {
-  type: text('The aspect.', { maxLength: 316 }),
+  type: text('Name of the condition.', { maxLength: 316 }),
   status: openEnum<ConditionStatus>('True, False or Unknown.'),
   reason: text('The reason in one word.', { maxLength: 1024 }),
   message: text('The reason in a sentence.', { maxLength: 32768 }),
@@ -248,7 +248,9 @@ export const clusterStatusSchema = object(
         'How many nodes can fail now, in the worst case, without a stop of writes. Absent where this is unknown.',
       ),
     ),
-    zoneFailuresTolerated: Type.Optional(integer('The same for zones. Also absent if the zone of a voter is unknown.')),
+    zoneFailuresTolerated: Type.Optional(
+      integer('How many zones can fail now without a stop of writes. Also absent if the zone of a voter is unknown.'),
+    ),
     leader: Type.Optional(text('Name of the leader.')),
     selector: Type.Optional(
       text('Label selector of the Pods of all members, for the scale subresource.', { maxLength: 512 }),

@@ -160,7 +160,9 @@ const recordedStorageSchema = object(
   'The size and the quota that the operator has last seen in the spec. While volumes shrink, those that the old members keep.',
   {
     specSize: text('The value of spec.storage.size.', { maxLength: 32 }),
-    size: text('The same, or the larger size to which the volumes have grown.', { maxLength: 32 }),
+    size: text('The value of spec.storage.size, or the larger size to which the volumes have grown.', {
+      maxLength: 32,
+    }),
     backendQuota: Type.Optional(text('The value of spec.etcd.backendQuota.', { maxLength: 32 })),
     lowered: Type.Optional(flag('True if spec.storage.size was lowered, and the volumes have not followed yet.')),
   },

@@ -16,7 +16,10 @@ export const usageSchema = object('For the type AnalyzeUsage: which keys the lis
 const count = (description: string) => integer(description, { format: 'int64' });
 
 const nameFields = {
-  name: text('An unusual name is in quotes and has codes, and a long one lacks its middle.', { maxLength: 1024 }),
+  name: text(
+    'The key or prefix. A name with special characters is quoted and escaped, and a long one is shortened in the middle.',
+    { maxLength: 1024 },
+  ),
   writers: Type.Optional(
     list('Users who can write there, besides those with the role root.', text('A user.', { maxLength: 2048 }), 3),
   ),
