@@ -90,12 +90,15 @@ ${generatedHeader('src/controllers/cluster/rules')}
 The operator decides with these rules. \`src/controllers/cluster/plan.ts\` asks them in this order, stage by stage. A rule reads one observation of the cluster and nothing else.
 A rule has no answer, acts, waits (the wait ends by itself), or is stalled (a person must act). [Architecture](architecture.md#words-of-this-project) defines ticket and other words. [The tests of each rule](#the-tests-of-each-rule) are below.
 
-- **The first rule that acts ends the questions.** At most one step of an act changes the membership.
+- **The first rule that acts decides, and later rules are not asked.** At most one step of an act changes the membership.
+- **A rollout joins two acts.** If an act only returns a restarted member to the client Service, the rules are asked again about the state after it. If they would withdraw the next member, that becomes part of the same act.
 - **A rule is asked only where its needs are met.** An earlier rule that waits or is stalled names what is missing.
-- **Kubernetes or etcd can refuse an act.** The next reconcile reports their words, and the operator tries again, less and less often. Meanwhile the act counts as a wait. It holds back the later rules, except those that are marked as repairs. Some acts hold back repairs too. An act of low priority holds back nothing, and lets other acts go first while anything is refused.
+- **Kubernetes or etcd can refuse an act.** The next reconcile reports their error, and the operator tries again, less and less often. Meanwhile the act counts as a wait. It holds back the later rules, except those that are marked as repairs. Some acts hold back repairs too. An act of low priority holds back nothing, and lets other acts go first while anything is refused.
 - **Quiet rules come last.** They act beside the plan, and a refusal of theirs is at most a warning.
 - **A rule that throws is a fault of the operator.** The plan is stalled with the reason \`Bug\`.
 - **When no rule answers, the plan is \`Settled\`.**
+
+The column "reasons" has the reasons that the file of a rule names. A rule can give further ones through the modules that it calls.
 
 ${stages.map(stageSection).join('\n')}
 ## The needs
@@ -118,14 +121,26 @@ ${testRows().join('\n')}
 
 /** The chapters of docs/reasons.md: for each category of status reason, its title and introduction. */
 const chapters: readonly (readonly [Nature, string, string])[] = [
-  ['person', 'A person must act', '`Stalled` is True. `status.plan.action` has the command for this very cluster.'],
+  [
+    'person',
+    'A person must act',
+    '`Stalled` is True. For an EtcdCluster, `status.plan.action` has the command. The other kinds have the cause in the message of their conditions.',
+  ],
   [
     'warning',
     'Warnings',
     'The cluster works, and can be `Ready`. `status.plan.also` has the warning while its cause lasts. `ForeignEndpoint` is a condition of a snapshot, a schedule or an operation instead.',
   ],
-  ['waiting', 'The operator waits', 'The wait usually ends by itself.'],
-  ['purpose', 'The spec asks for it', 'Nothing is wrong.'],
+  [
+    'waiting',
+    'The operator waits',
+    'The wait usually ends by itself. After [10 minutes without progress](gitops.md#argo-cd), `Stalled` becomes True with the reason `ProgressDeadlineExceeded`, and the operator goes on.',
+  ],
+  [
+    'purpose',
+    'The spec asks for it, or no work is left',
+    'The operator has nothing to do now. Some of these reasons still ask for an action, such as `AlmostFull` and `ProtectionMissing`.',
+  ],
   ['work', 'The operator works', 'You have nothing to do, unless `status.plan.action` asks for something.'],
 ];
 
@@ -143,7 +158,7 @@ ${generatedHeader('src/crd/reasons')}
 
 **If Kubernetes refuses a step, or a policy overrides it, the reason stays that of the work**, such as \`CreatingPods\`. Then follow \`status.plan.action\`, also where this page says that you have nothing to do. [Troubleshooting](troubleshooting.md#a-change-does-not-continue) has the next steps.
 
-Other pages have the reasons of [the condition \`BackedUp\`](backups.md#if-backups-fail), of [restore tests](backup-reference.md#restore-tests), and of [EtcdUsers](applications.md#when-an-etcduser-is-not-ready).
+Other pages have the reasons of [the condition \`BackedUp\`](backups.md#if-backups-fail), of [restore tests](backup-reference.md#restore-tests), and of [EtcdUsers](applications.md#when-an-etcduser-is-not-ready). An EtcdOperation has further reasons, such as \`OtherCluster\`, which its \`status.message\` explains.
 
 ${sections.join('\n')}`;
 }

@@ -56,7 +56,7 @@ export const restoreReasons = {
     'In the first 5 minutes nothing, if the EtcdSnapshot is still to be created. Otherwise correct `bootstrap.restore`. Without the EtcdSnapshot, name the data in the store: set `source` to Location.',
   ),
   SnapshotUnclear: person(
-    'The newest data has fewer revisions than older data, as of a cluster that was created again empty. Or several histories have the target.',
+    'The newest data has fewer revisions than older data, as when a cluster was created again empty. Or several histories have the target.',
     'Name the snapshot that you want: `manifest` with `source: Location`, or `snapshotName` with `source: Snapshot`. Add `target: Newest` for the recorded writes after it. If you have named one, choose another `target`.',
   ),
   MomentNotCovered: person(

@@ -43,7 +43,7 @@ export const standbyReasons = {
     'Correct `standby.endpoints.urls`. To replicate the new source instead, delete the PVCs of the standby.',
   ),
   NotOnlyCopy: person(
-    'A PVC lacks the note `Follows`, so it possibly has writes of its own. The operator never replaces such a PVC.',
-    'Find out where the PVC comes from. `plan.action` has the command that sets the note.',
+    'A PVC lacks the annotation `etcdoperator.dev/standby: Follows`, so it possibly has writes of its own. The operator never replaces it.',
+    'Find out where the PVC comes from. `plan.action` has the command that sets the annotation.',
   ),
 } as const;

@@ -122,7 +122,7 @@ export const purposeReasons = {
   ),
   WaitingForWindow: postponement(
     'A change of the spec waits for a maintenance window.',
-    '`untilTime` says when the next window opens. To continue now, remove `maintenance` from the spec.',
+    '`untilTime` says when the next window opens. To continue now, create an EtcdOperation of type Restart with `ignoreWindow: true`, or remove `maintenance.windows` from the spec.',
   ),
   Rebalancing: postponement(
     'All members are healthy. A new member waits to start on a node that improves the placement.',

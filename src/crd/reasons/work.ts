@@ -60,7 +60,9 @@ export const workReasons = {
   WithdrawingMember: work(
     'A member leaves the client Service before its restart or removal, once the others get clients.',
   ),
-  RestartingMember: work('The operator restarts one member for a change of the spec.'),
+  RestartingMember: work(
+    'The operator restarts one member, for example for a change of the spec or for an EtcdOperation.',
+  ),
   ResizingMember: work('The operator changes the CPU and memory of one member, without a restart.'),
   GrowingVolume: work(
     'The operator requests a larger volume. No member restarts.',
@@ -80,12 +82,14 @@ export const workReasons = {
   EnablingDowngrade: work('The operator asks etcd to validate and enable the downgrade.'),
   CancellingDowngrade: work('The operator cancels the downgrade of etcd.'),
   SettingFinalizer: work(
-    '`whenDeleted` is Delete: the finalizer makes the cluster wait for its PVCs when it is deleted.',
+    'The operator adds a finalizer, so that a deletion of the cluster waits for its PVCs (`whenDeleted: Delete`) or for a switch.',
   ),
-  RemovingFinalizer: work('`whenDeleted` is Retain: the cluster needs no finalizer.'),
+  RemovingFinalizer: work(
+    'The operator removes a finalizer, because `whenDeleted` is Retain, or a switch no longer needs it.',
+  ),
   DeletingPVCs: work(
-    'The cluster is being deleted with `whenDeleted: Delete`: the operator deletes its PVCs, with the data.',
-    'To keep the PVCs that are left, set `storage.retention.whenDeleted` to Retain now.',
+    'The operator deletes PVCs, with the data: those of a deleted cluster with `whenDeleted: Delete`, or the old ones of a standby.',
+    'To keep the remaining PVCs of a deleted cluster, set `storage.retention.whenDeleted` to Retain now.',
   ),
   KeepingPVCs: work(
     'The PVCs of a deleted cluster stay in spite of `whenDeleted: Delete`: it has `deletionProtection`, or its CRD is possibly being deleted.',
@@ -109,7 +113,9 @@ export const workReasons = {
     'Two members take each other for disconnected. The operator restarts one, so that etcd adds and removes members again.',
   ),
   RestartingStuckMember: work('A member fails the reads that a quorum answers. It restarts, so its clients reconnect.'),
-  MovingLeader: work('Leadership moves to another member, because the leader restarts, leaves or serves badly.'),
+  MovingLeader: work(
+    'Leadership moves to another member, because the leader restarts, leaves or serves badly, or an EtcdOperation asks for it.',
+  ),
   KeepingMembers: work('A member that was to be removed stays.'),
   RemovingSpareMembers: work('The operator deletes prepared members that are not needed, or that can never start.'),
   CleaningUpMember: work('The operator deletes the Pod and the ConfigMap of a member that has left the cluster.'),

@@ -143,7 +143,7 @@ export const needs = {
   'started members': 'all first members have started',
   'own data': 'no member belongs to another etcd cluster',
   quorum: 'a quorum of the members answers',
-  user: 'etcd asks for no user, or knows the operator by its certificate',
+  user: 'etcd asks for no user, or accepts the certificate or the password of the operator',
   'same data': 'no member has other data than another one',
   'right data': 'more than half of all voters have the same data',
   'compared starts': 'no member that has started waits for the comparison of its data',
