@@ -183,7 +183,7 @@ export function waitForMaintenanceWindow(o: WindowInputs, message: string, meanw
   if (until === undefined)
     return wait('WaitingForWindow', message, {
       next: `No maintenance window ever opens.${meanwhile}`,
-      action: 'Change the schedule in `spec.maintenance.windows`, or remove `spec.maintenance`.',
+      action: 'Change the schedule in `spec.maintenance.windows`, or remove that field.',
     });
   const next = `The next maintenance window opens at ${rfc3339(until)}.${meanwhile}`;
   return waitUntil(until, wait('WaitingForWindow', message, { next }));
