@@ -25,7 +25,7 @@ export async function measureFleet(
   report: (line: string) => void,
 ): Promise<Measurement[]> {
   const { local } = env;
-  const { clusters = 300, replicas = 3, idle = 1, by = [] } = options;
+  const { clusters = 300, replicas = 3, idle = 3, by = [] } = options;
   const images = by.includes('previous') ? await loadOperators(env, report) : undefined;
   const task: FleetTask = { clusters, replicas, idleMinutes: idle, rows: chosenRows(fleetRows, options), images };
   const node = [process.execPath, '--disable-warning=ExperimentalWarning'] as const;

@@ -24,7 +24,7 @@ Options
                       time-quick,revision,revision-quick,newest,quorum
                       of fleet, after the creation: idle,detection,rebalance,failover
   --rollouts N        how many rollouts each operator does in release (default: 10)
-  --idle N            for how many minutes release and fleet measure an idle operator (default: 1)
+  --idle N            for how many minutes release and fleet measure an idle operator (default: 3)
   --by SIDE           of release, restores and starts: previous,current,hand (default: all). If it
                       names previous, fleet also measures the idle costs of the previous release
   --profile cloud     a local cluster with slow Pod starts. Only for starts, which needs it

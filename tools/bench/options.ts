@@ -99,7 +99,7 @@ export interface BenchOptions {
   readonly runs?: number;
   /** How long the standby cluster of `standby` follows. Default: an hour. */
   readonly minutes?: number;
-  /** For how many minutes `release` and `fleet` measure an idle operator. Default: 1. */
+  /** For how many minutes `release` and `fleet` measure an idle operator. Default: 3. */
   readonly idle?: number;
   /** How many clusters `fleet` creates. Default: 300. */
   readonly clusters?: number;

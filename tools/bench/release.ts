@@ -43,7 +43,7 @@ export function planTurns(options: BenchOptions): readonly Turn[] {
 async function measureTurn(
   run: ReleaseRun,
   { side, rows }: Turn,
-  { rollouts = 10, idle = 1 }: BenchOptions,
+  { rollouts = 10, idle = 3 }: BenchOptions,
 ): Promise<void> {
   if (rows.includes('reads')) await measureReads(run);
   if (rows.includes('create-tls')) await measureCreationWithTLS(run, side);
