@@ -29,6 +29,8 @@ import { endpointsAdvice } from './endpoints.ts';
 import { leavingMembers } from './leaving.ts';
 import { nextToUpdate } from './restart.ts';
 
+type Stop = 'restart' | 'removal';
+
 /** The longest wait for the kubelet to report the only remaining member as Ready. */
 const successorTimeoutMs = 5_000;
 
@@ -65,7 +67,7 @@ export const isWithdrawnToStop = (o: Observed, m: ObservedMember): boolean =>
 export function withdrawBeforeStop(
   o: Observed,
   members: readonly ObservedMember[],
-  stop: 'restart' | 'removal',
+  stop: Stop,
   dryRuns: readonly Step[] = [],
 ): RuleVerdict | undefined {
   const remaining = healthyVoters(o).filter((m) => !members.includes(m));
@@ -74,14 +76,21 @@ export function withdrawBeforeStop(
     waitForEndpoints(o, members, remaining) ?? (members.some(isRouted) ? waitForRegistration(o, remaining) : undefined);
   if (returning !== undefined) return returning;
   if (!remaining.some(isRouted)) return waitForSuccessor(o, remaining);
-  const message = `The operator takes ${formatMemberNames(members)} out of the client Service before the ${stop}.`;
   const steps = members
     .filter((m) => isToBeWithdrawn(o, m))
     .flatMap((m) => closeGate(o, m, stoppingReason, 'The operator is about to stop the member.'));
-  if (steps.length > 0) return actIfAny('WithdrawingMember', message, [...dryRuns, ...steps]);
-  const until = Math.max(...members.map((m) => getsClientsUntil(o, m)));
-  return o.now < until ? wait('WithdrawingMember', message, { until }) : undefined;
+  if (steps.length === 0) return waitForProxies(o, members, stop);
+  return actIfAny('WithdrawingMember', describeWithdrawal(members, stop), [...dryRuns, ...steps]);
 }
+
+/** Waits while proxies can still send clients to one of these members, although its gate is closed. */
+export function waitForProxies(o: Observed, members: readonly ObservedMember[], stop: Stop): RuleVerdict | undefined {
+  const until = Math.max(...members.map((m) => getsClientsUntil(o, m)));
+  return o.now < until ? wait('WithdrawingMember', describeWithdrawal(members, stop), { until }) : undefined;
+}
+
+const describeWithdrawal = (members: readonly ObservedMember[], stop: Stop): string =>
+  `The operator takes ${formatMemberNames(members)} out of the client Service before the ${stop}.`;
 
 /**
  * Waits until the members that stay are in the EndpointSlices: while Kubernetes cannot update them, each stop takes an

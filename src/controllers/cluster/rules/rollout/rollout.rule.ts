@@ -57,7 +57,7 @@ import {
   describeRestartPurpose,
   describeVersionMismatch,
 } from '../membership/restart.ts';
-import { isWithdrawnToStop, withdrawBeforeStop } from '../membership/withdrawal.ts';
+import { isWithdrawnToStop, waitForProxies, withdrawBeforeStop } from '../membership/withdrawal.ts';
 import { podStartAdvice } from '../outages/pod-start.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../shared/rule.ts';
 import { imageGate, formatImageCheck } from '../versions/images.ts';
@@ -279,7 +279,16 @@ function waitForStopBlocker(
 const resizeOrRestart = (o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined =>
   isResizable(o, m)
     ? (waitForBudget(o, m) ?? startDisruptiveResize(o, m, behind))
-    : (waitForUncordon(o, m) ?? waitForBudget(o, m) ?? restartNow(o, m, behind));
+    : (waitForUncordon(o, m) ?? waitForProxiesOrBudget(o, m) ?? restartNow(o, m, behind));
+
+/**
+ * The budget counts the previous member a moment after its Pod has become Ready. That delays nothing while the next
+ * member waits for proxies, so the status goes on naming that wait.
+ */
+function waitForProxiesOrBudget(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const budgetWait = waitForBudget(o, m);
+  return budgetWait && (waitForProxies(o, [m], 'restart') ?? budgetWait);
+}
 
 /** The act that restarts the next member of a rollout, after all gates have passed. */
 function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMember[]): RuleVerdict | undefined {

@@ -3,7 +3,15 @@ import type { V1PodDisruptionBudgetStatus } from '@kubernetes/client-node';
 import { rolloutRule } from '../../../../../../src/controllers/cluster/rules/rollout/rollout.rule.ts';
 import type { Raw } from '../../../../../../src/kube/objects.ts';
 import { nodeIs } from '../../../../../support/builders/leaving-members.ts';
-import { members, observed, pod, running, withSpec, type Modifier } from '../../../../../support/builders/observed.ts';
+import {
+  members,
+  now,
+  observed,
+  pod,
+  running,
+  withSpec,
+  type Modifier,
+} from '../../../../../support/builders/observed.ts';
 import { upToDate, outdatedVoter, restartVerdict, waitVerdict } from '../../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../../support/rule-table.ts';
 
@@ -32,7 +40,28 @@ const waitsForFirst = waitVerdict('RollingOut');
 
 const cordoned = { cordoned: true };
 
+/** The budget does not count the Pod of the previous member yet, although it is Ready. */
+const withdrawnBesideLateBudget = (ms: number) =>
+  observed(
+    members(
+      outdatedVoter('b', pod({ inQuorum: false, ready: false, stoppingSince: now - ms })),
+      upToDate('a'),
+      upToDate('c'),
+    ),
+    budget({ currentHealthy: 1 }),
+  );
+
 testRuleTable(rolloutRule, {
+  'a late budget is not the reason while the member waits for proxies': {
+    given: withdrawnBesideLateBudget(500),
+    expected: waitVerdict('WithdrawingMember'),
+    names: ['shop-bbbbb'],
+  },
+  'after the wait for proxies, a late budget holds back the restart': {
+    given: withdrawnBesideLateBudget(20_000),
+    expected: frozen,
+    names: ['shop-bbbbb'],
+  },
   'a member on a cordoned node is last': {
     given: observed(members(outdatedVoter('a'), outdatedVoter('b'), outdatedVoter('c')), nodeIs('b', cordoned)),
     expected: restartVerdict('shop-ccccc'),
