@@ -15,9 +15,9 @@ const clusterFolder = join(checkout, 'src/controllers/cluster');
 const generatedHeader = (source: string) =>
   `<!-- Generated from ${source} by \`npm run generate\`. Change it there. -->`;
 
-/** The known status reasons that a source text has as string literals, in order of appearance. */
+/** The status reasons that a source text has as string literals, in their order. Comparisons do not count. */
 export function reasonsIn(text: string): readonly string[] {
-  const found = [...text.matchAll(/'([A-Z]\w+)'/g)].map(([, word = '']) => word);
+  const found = [...text.matchAll(/(?<![=!]== )'([A-Z]\w+)'/g)].map(([, word = '']) => word);
   return [...new Set(found)].filter((word) => Object.hasOwn(reasons, word));
 }
 
