@@ -23,7 +23,7 @@ Options
                       of starts: create,backup,bootstrap,restore-test,snapshot,snapshot-quick,time,
                       time-quick,revision,revision-quick,newest,quorum
                       of fleet, after the creation: idle,detection,rebalance,failover
-  --rollouts N        how many rollouts each operator does in release (default: 10)
+  --rollouts N        how many rollouts each operator does in each run of release (default: 4)
   --idle N            for how many minutes release and fleet measure an idle operator (default: 3)
   --by SIDE           of release, restores and starts: previous,current,hand (default: all). If it
                       names previous, fleet also measures the idle costs of the previous release

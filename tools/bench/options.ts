@@ -119,7 +119,7 @@ export interface BenchOptions {
   readonly parallel?: number;
   /** Of `degraded`, `release`, `starts` and `fleet`. Default: all. */
   readonly rows?: readonly string[];
-  /** How many rollouts each operator does in `release`. Default: 10. */
+  /** How many rollouts each operator does in each run of `release`. Default: 4. */
   readonly rollouts?: number;
   /**
    * The sides of `release`, `restores` and `starts`. Default: all. With `previous`, `fleet` also measures that

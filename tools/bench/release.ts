@@ -28,10 +28,10 @@ interface Turn {
   readonly rows: readonly ReleaseRow[];
 }
 
-/** Rollouts and idle costs are only in the first run, and the script only does what a target compares with it. */
+/** Idle costs are only in the first run, and the script only does what a target compares with it. */
 export function planTurns(options: BenchOptions): readonly Turn[] {
   const isDue = (row: ReleaseRow, side: Side, run: number) =>
-    side === 'hand' ? ['scale', 'volume'].includes(row) : run === 1 || !['idle', 'rollout'].includes(row);
+    side === 'hand' ? ['scale', 'volume'].includes(row) : run === 1 || row !== 'idle';
   const chosen = chosenRows(releaseRows, options);
   return Array.from({ length: options.runs ?? 3 }, (_, index) => index + 1)
     .flatMap((run) =>
@@ -43,7 +43,7 @@ export function planTurns(options: BenchOptions): readonly Turn[] {
 async function measureTurn(
   run: ReleaseRun,
   { side, rows }: Turn,
-  { rollouts = 10, idle = 3 }: BenchOptions,
+  { rollouts = 4, idle = 3 }: BenchOptions,
 ): Promise<void> {
   if (rows.includes('reads')) await measureReads(run);
   if (rows.includes('create-tls')) await measureCreationWithTLS(run, side);

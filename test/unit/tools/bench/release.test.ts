@@ -7,10 +7,13 @@ import { timeOfPromotion, withdrawalMs } from '../../../../tools/bench/release/m
 import { formatSides } from '../../../../tools/bench/release/table.ts';
 
 test.each([
-  ['--rows rollout,idle', ['1 previous idle,rollout', '1 current idle,rollout']],
+  [
+    '--rows rollout,idle --runs 2',
+    ['1 previous idle,rollout', '1 current idle,rollout', '2 previous rollout', '2 current rollout'],
+  ],
   [
     '--rows volume,rollout --runs 2 --by hand,current',
-    ['1 current volume,rollout', '1 hand volume', '2 current volume', '2 hand volume'],
+    ['1 current volume,rollout', '1 hand volume', '2 current volume,rollout', '2 hand volume'],
   ],
   ['--rows rebalance --runs 1 --by hand', ['1 hand scale,volume']],
 ])('%s creates no cluster that it does not measure', (args, expected) => {
