@@ -170,6 +170,9 @@ func (c *connection) dialTCP(ctx context.Context, address string) (net.Conn, err
 		resolved.CompareAndSwap(0, c.now())
 		return nil
 	}}
+	if connects == "each" {
+		dialer.LocalAddr = &net.TCPAddr{Port: nextSourcePort()}
+	}
 	conn, err := dialer.DialContext(ctx, "tcp", address)
 	result.Resolved = resolved.Load()
 	result.End = c.now()
@@ -180,6 +183,16 @@ func (c *connection) dialTCP(ctx context.Context, address string) (net.Conn, err
 	defer c.mutex.Unlock()
 	c.dials = append(c.dials, result)
 	return conn, err
+}
+
+var sourcePortsUsed atomic.Int64
+
+// nextSourcePort counts through the ports below the ephemeral range. The kernel would use a port again within a minute,
+// while conntrack can keep the entry of a closed connection for five: it then sends the new one to the same Pod, even
+// if that is gone.
+func nextSourcePort() int {
+	const first, count = 10_000, 22_000
+	return first + int(sourcePortsUsed.Add(1)%count)
 }
 
 // takeDials returns the dials that have ended since the last call.
