@@ -2806,7 +2806,7 @@ spec:
                 zoneFailuresTolerated:
                   type: integer
                   format: int32
-                  description: How many zones can fail now without a stop of writes. Also absent if the zone of a voter is unknown.
+                  description: How many zones can fail now. Absent if that is unknown.
                 leader:
                   type: string
                   maxLength: 253

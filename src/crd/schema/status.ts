@@ -248,9 +248,7 @@ export const clusterStatusSchema = object(
         'How many nodes can fail now, in the worst case, without a stop of writes. Absent where this is unknown.',
       ),
     ),
-    zoneFailuresTolerated: Type.Optional(
-      integer('How many zones can fail now without a stop of writes. Also absent if the zone of a voter is unknown.'),
-    ),
+    zoneFailuresTolerated: Type.Optional(integer('How many zones can fail now. Absent if that is unknown.')),
     leader: Type.Optional(text('Name of the leader.')),
     selector: Type.Optional(
       text('Label selector of the Pods of all members, for the scale subresource.', { maxLength: 512 }),
