@@ -104,7 +104,7 @@ const kinds: readonly (readonly [string, Record<string, unknown>, readonly objec
 ];
 
 /** These cannot be edited, or are invalid when they are empty. */
-const neverEmptied = ['check', 'usage', 'standby'];
+const neverEmptied = ['check', 'usage', 'standby', 'restoreKeys', 'listChanges'];
 
 interface Schema {
   readonly type?: string;
