@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import type { FleetTask } from './fleet/fleet.ts';
 import { figuresFile } from './fleet/layout.ts';
 import { loadOperators } from './operators.ts';
-import { chosenRows, fleetRows, type BenchOptions } from './options.ts';
+import { chosenRows, defaultIdleMinutes, fleetRows, type BenchOptions } from './options.ts';
 import type { Measurement } from './page.ts';
 import type { LocalEnv } from './run.ts';
 
@@ -25,7 +25,7 @@ export async function measureFleet(
   report: (line: string) => void,
 ): Promise<Measurement[]> {
   const { local } = env;
-  const { clusters = 300, replicas = 3, idle = 3, by = [] } = options;
+  const { clusters = 300, replicas = 3, idle = defaultIdleMinutes, by = [] } = options;
   const images = by.includes('previous') ? await loadOperators(env, report) : undefined;
   const task: FleetTask = { clusters, replicas, idleMinutes: idle, rows: chosenRows(fleetRows, options), images };
   const node = [process.execPath, '--disable-warning=ExperimentalWarning'] as const;

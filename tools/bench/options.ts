@@ -61,6 +61,9 @@ export type ReleaseRow = (typeof releaseRows)[number];
 
 /** The rows of the benchmark `fleet` after its creation, in run order. */
 export const fleetRows = ['idle', 'detection', 'rebalance', 'failover'] as const;
+
+/** An idle cluster has a full reconcile only once a minute, so a single minute gives figures that differ widely. */
+export const defaultIdleMinutes = 3;
 export type FleetRow = (typeof fleetRows)[number];
 
 /** The rows of the benchmark `starts`, in run order. */
@@ -99,7 +102,7 @@ export interface BenchOptions {
   readonly runs?: number;
   /** How long the standby cluster of `standby` follows. Default: an hour. */
   readonly minutes?: number;
-  /** For how many minutes `release` and `fleet` measure an idle operator. Default: 3. */
+  /** For how many minutes `release` and `fleet` measure an idle operator. Default: `defaultIdleMinutes`. */
   readonly idle?: number;
   /** How many clusters `fleet` creates. Default: 300. */
   readonly clusters?: number;

@@ -1,7 +1,15 @@
 // The benchmark `release`: this checkout beside the previous release and a script. Each turn has one cluster for all
 // its rows, except `reads` and `create-tls`.
 import { measureCosts } from './idle.ts';
-import { chosenRows, releaseRows, sides, type BenchOptions, type ReleaseRow, type Side } from './options.ts';
+import {
+  chosenRows,
+  defaultIdleMinutes,
+  releaseRows,
+  sides,
+  type BenchOptions,
+  type ReleaseRow,
+  type Side,
+} from './options.ts';
 import { measureCreationWithTLS } from './release/create-tls.ts';
 import { measureReads } from './release/reads.ts';
 import { measureRollouts } from './release/rollouts.ts';
@@ -43,7 +51,7 @@ export function planTurns(options: BenchOptions): readonly Turn[] {
 async function measureTurn(
   run: ReleaseRun,
   { side, rows }: Turn,
-  { rollouts = 4, idle = 3 }: BenchOptions,
+  { rollouts = 4, idle = defaultIdleMinutes }: BenchOptions,
 ): Promise<void> {
   if (rows.includes('reads')) await measureReads(run);
   if (rows.includes('create-tls')) await measureCreationWithTLS(run, side);
