@@ -4126,6 +4126,46 @@ spec:
                   type: string
                   maxLength: 253
                   description: Name of the NetworkPolicy that the operator has created, or creates now.
+                clientCertificates:
+                  type: array
+                  maxItems: 1024
+                  description: "The certificates for applications that still work, also replaced ones: a process that reads its files once uses the one of its start. An EtcdUser lists its own."
+                  x-kubernetes-list-type: atomic
+                  items:
+                    description: A certificate for applications.
+                    type: object
+                    properties:
+                      secret:
+                        type: string
+                        maxLength: 253
+                        description: Name of the Secret.
+                      issueTime:
+                        type: string
+                        format: date-time
+                        description: When the Secret got the certificate.
+                      expiryTime:
+                        type: string
+                        format: date-time
+                        description: Until when the certificate works.
+                    required:
+                      - secret
+                      - issueTime
+                      - expiryTime
+                caReload:
+                  description: "During a change of the CA: which processes must read their files again, and by when."
+                  type: object
+                  properties:
+                    readBefore:
+                      type: string
+                      format: date-time
+                      description: It concerns processes that have read their files before this time.
+                    deadline:
+                      type: string
+                      format: date-time
+                      description: From then on, they can lose access.
+                  required:
+                    - readBefore
+                    - deadline
                 certificateExpiryTime:
                   type: string
                   format: date-time

@@ -1,5 +1,5 @@
 // The schema of `spec.tls`.
-import { Type } from '@sinclair/typebox';
+import { Type, type Static } from '@sinclair/typebox';
 import { durationSchema, isDurationCEL, durationSecondsCEL } from './duration.ts';
 import { messages } from './messages.ts';
 import { secretTemplateSchema } from './metadata.ts';
@@ -177,7 +177,33 @@ export const tlsSchema = object(
   },
 );
 
+export const issuedCertificateFields = {
+  issueTime: time('When the Secret got the certificate.'),
+  expiryTime: time('Until when the certificate works.'),
+};
+
+const clientCertificateSchema = object('A certificate for applications.', {
+  secret: text('Name of the Secret.', { maxLength: 253 }),
+  ...issuedCertificateFields,
+});
+
+export type ClientCertificate = Static<typeof clientCertificateSchema>;
+export type IssuedCertificate = Omit<ClientCertificate, 'secret'>;
+
 export const certificateTimeFields = {
+  clientCertificates: Type.Optional(
+    list(
+      'The certificates for applications that still work, also replaced ones: a process that reads its files once uses the one of its start. An EtcdUser lists its own.',
+      clientCertificateSchema,
+      1024,
+    ),
+  ),
+  caReload: Type.Optional(
+    object('During a change of the CA: which processes must read their files again, and by when.', {
+      readBefore: time('It concerns processes that have read their files before this time.'),
+      deadline: time('From then on, they can lose access.'),
+    }),
+  ),
   certificateExpiryTime: Type.Optional(
     time('When the first certificate or CA expires. The operator renews each one before that.'),
   ),
