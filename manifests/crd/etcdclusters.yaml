@@ -1108,8 +1108,8 @@ spec:
                       message: tls.cipherSuites must have TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256. etcd does not start without it, and members need it among each other
                       fieldPath: .cipherSuites
                       optionalOldSelf: true
-                    - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (!(self.duration.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.duration.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.duration.find('^[0-9.]+')) * (self.duration.contains('w') ? 167.0 : self.duration.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 86400.0 && s <= 63072000.0)) || !(self.renewBefore.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.renewBefore.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.renewBefore.find('^[0-9.]+')) * (self.renewBefore.contains('w') ? 167.0 : self.renewBefore.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 3600.0 && s <= 3599996400.0)) || 2.0 * (double(duration(self.renewBefore.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.renewBefore.find('^[0-9.]+')) * (self.renewBefore.contains('w') ? 167.0 : self.renewBefore.contains('d') ? 23.0 : 0.0) * 3600.0) <= (double(duration(self.duration.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.duration.find('^[0-9.]+')) * (self.duration.contains('w') ? 167.0 : self.duration.contains('d') ? 23.0 : 0.0) * 3600.0))"
-                      message: tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. The default is 30d. The units are s, m, h, d and w
+                    - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.duration) || !has(self.renewBefore) || !(self.duration.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.duration.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.duration.find('^[0-9.]+')) * (self.duration.contains('w') ? 167.0 : self.duration.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 86400.0 && s <= 63072000.0)) || !(self.renewBefore.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.renewBefore.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.renewBefore.find('^[0-9.]+')) * (self.renewBefore.contains('w') ? 167.0 : self.renewBefore.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 3600.0 && s <= 3599996400.0)) || 2.0 * (double(duration(self.renewBefore.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.renewBefore.find('^[0-9.]+')) * (self.renewBefore.contains('w') ? 167.0 : self.renewBefore.contains('d') ? 23.0 : 0.0) * 3600.0) <= (double(duration(self.duration.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.duration.find('^[0-9.]+')) * (self.duration.contains('w') ? 167.0 : self.duration.contains('d') ? 23.0 : 0.0) * 3600.0))"
+                      message: tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. The units are s, m, h, d and w
                       fieldPath: .renewBefore
                       optionalOldSelf: true
                   type: object
@@ -1342,8 +1342,7 @@ spec:
                     duration:
                       type: string
                       maxLength: 16
-                      description: "How long a certificate is valid, from 1d to 730d. Default: 2160h, which is 90d."
-                      default: 2160h
+                      description: "How long a certificate is valid, from 1d to 730d. Default: 730d, and 90d for those of cert-manager."
                       x-kubernetes-validations:
                         - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 86400.0 && s <= 63072000.0)))"
                           message: tls.duration must be a duration from 1d to 730d, such as 90d. The units are s, m, h, d and w
@@ -1351,11 +1350,10 @@ spec:
                     renewBefore:
                       type: string
                       maxLength: 16
-                      description: "How long before its expiry the operator renews a certificate: at least 1h, and at most half of duration. Default: 720h, which is 30d."
-                      default: 720h
+                      description: "How long before its expiry a certificate is renewed: at least 1h, and at most half of duration. For this long, a process that has read its files once needs no restart. Default: half of duration, and at most 30d for cert-manager."
                       x-kubernetes-validations:
                         - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || ((self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 3600.0 && s <= 3599996400.0)))"
-                          message: tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. The default is 30d. The units are s, m, h, d and w
+                          message: tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. The units are s, m, h, d and w
                           optionalOldSelf: true
                   nullable: true
                 auth:
@@ -4174,6 +4172,16 @@ spec:
                   type: string
                   format: date-time
                   description: If this time has passed, the renewal of a certificate or CA has failed, and it expires soon.
+                credentials:
+                  description: The client CA and the password seed, with which applications log in.
+                  type: object
+                  properties:
+                    retained:
+                      type: boolean
+                      description: The cluster has had a store or a schedule, so their Secrets stay after its deletion.
+                    continuesEarlier:
+                      type: boolean
+                      description: "True: the data is that of an earlier cluster with this name, whose credentials go on working if their Secrets still exist. False: the cluster has new ones. Absent until the source of the data is known."
                 step:
                   description: The write that the operator makes now. After a restart of the operator it is finished first.
                   type: object

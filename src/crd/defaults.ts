@@ -38,6 +38,7 @@ function normalizeSpelling(spec: EtcdClusterSpec): EtcdClusterSpec {
   const { version, etcd, integrity, tls } = spec;
   const { period } = etcd.autoCompaction;
   const { checkInterval } = integrity;
+  const { duration, renewBefore } = tls ?? {};
   const { volumeAttributesClassName, ...storage } = spec.storage;
   return {
     ...spec,
@@ -46,7 +47,13 @@ function normalizeSpelling(spec: EtcdClusterSpec): EtcdClusterSpec {
     ...(version && { version: stripVersionPrefix(version) }),
     ...(period && { etcd: { ...etcd, autoCompaction: { ...etcd.autoCompaction, period: toGoDuration(period) } } }),
     ...(checkInterval && { integrity: { ...integrity, checkInterval: toGoDuration(checkInterval) } }),
-    ...(tls && { tls: { ...tls, duration: toGoDuration(tls.duration), renewBefore: toGoDuration(tls.renewBefore) } }),
+    ...(tls && {
+      tls: {
+        ...tls,
+        ...(duration && { duration: toGoDuration(duration) }),
+        ...(renewBefore && { renewBefore: toGoDuration(renewBefore) }),
+      },
+    }),
   };
 }
 

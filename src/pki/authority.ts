@@ -68,9 +68,10 @@ export function nextCARotationStep(authority: CAState, inputs: CARotationInputs)
   const { now, isAsked, isFormerInUse } = inputs;
   const { issuer, next } = authority;
   if (isNextPremature(authority, now)) return 'Prepare';
-  if (next !== undefined) return isTrustedEverywhere(next, inputs) ? 'Switch' : undefined;
-  if (issuer === undefined || isAsked || isCAExpiring(issuer, now)) return 'Prepare';
-  return isFormerExpired(authority, now) && !isFormerInUse ? 'Forget' : undefined;
+  if (next !== undefined && isTrustedEverywhere(next, inputs)) return 'Switch';
+  if (next === undefined && (issuer === undefined || isAsked || isCAExpiring(issuer, now))) return 'Prepare';
+  // The next CA can wait for a year, which must not keep an earlier one trusted.
+  return issuer !== undefined && isFormerExpired(authority, now) && !isFormerInUse ? 'Forget' : undefined;
 }
 
 /** Whether the next CA is not valid yet, after a clock was ahead. Its certificates would replace those that work. */

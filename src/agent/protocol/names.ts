@@ -30,6 +30,10 @@ export const isManifestName = (name: string): boolean => name.endsWith(manifestS
 export const snapshotPrefixOf = (manifest: string): string | undefined =>
   /^(.+\/[^/_]+_[0-9a-f]{8}_)\d{8}T\d{6}Z\.json$/.exec(manifest)?.[1];
 
+/** Whether this manifest is that of a snapshot of a cluster with this namespace and name, below any prefix. */
+export const isSnapshotOf = ({ namespace, name }: Omit<SnapshotManifest['cluster'], 'id'>, manifest: string): boolean =>
+  isManifestName(manifest) && `/${manifest.slice(0, folderLength(manifest))}`.endsWith(`/${namespace}/${name}/`);
+
 /** The 8 digits of the EtcdSnapshot's UID in the name of a manifest. */
 export const snapshotID = (manifest: string): string | undefined => snapshotPrefixOf(manifest)?.slice(-9, -1);
 

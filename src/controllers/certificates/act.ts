@@ -20,10 +20,11 @@ import {
 } from '../../pki/secret-data.ts';
 import { issueAuthority, issueLeaf } from '../../pki/issue.ts';
 import { readSuppliedAuthority } from '../../pki/supplied-authority.ts';
-import { earlierTime, rfc3339, type ClockReading } from '../../values/time.ts';
+import { rfc3339, type ClockReading } from '../../values/time.ts';
 import type { ObservedWithKeys } from './observe.ts';
 import { certManagerCertificateKind, desiredCertificateSpec } from './cert-manager.ts';
-import { certificateDurationMs, hasValidCA } from './assess.ts';
+import { certificateDurationMs } from './assess.ts';
+import { formerTrustEndAfterSwitch } from './deadlines.ts';
 import type { CertificateStep, NextPairStep } from './plan.ts';
 import {
   trustConfigMapData,
@@ -87,7 +88,7 @@ async function changeAuthority(
   if (secret === undefined) throw new Bug(`no Secret of the ${side} CA for the step ${step}`);
   if (step === 'Forget') return writeAuthority(kube, seen, side, { 'former.crt': '' });
   return writeAuthority(kube, seen, side, promoteNextAuthority(secret), {
-    [annotations.formerUntil]: formerAuthorityDeadline(seen, side),
+    [annotations.formerUntil]: rfc3339(formerTrustEndAfterSwitch(seen.observed, side)),
   });
 }
 
@@ -147,16 +148,6 @@ function promoteNextAuthority(secret: Secret): Record<string, string> {
       secretFieldText(secret.data, 'former.crt'),
     ),
   };
-}
-
-/**
- * Until when the former CA stays trusted: until all its certificates have expired. A person who asks for another CA
- * does not want to wait for that.
- */
-function formerAuthorityDeadline({ observed: o }: ObservedWithKeys, side: TlsSide): string {
-  // The time of the request is in the past also if all clocks are ahead now.
-  if (o.rotationAskedAt !== undefined) return rfc3339(Math.min(o.rotationAskedAt, earlierTime(o)));
-  return rfc3339(hasValidCA(o, side) ? o.now + certificateDurationMs(o) : earlierTime(o));
 }
 
 async function writeNextPair(kube: Kube, seen: ObservedWithKeys, step: NextPairStep): Promise<void> {

@@ -1,9 +1,8 @@
 // Questions about an observation that both the plan and the deadlines for applications ask. Pure.
-import { specDefaults } from '../../crd/gen/defaults.ts';
+import { certificateLifetimesOf } from '../../crd/helpers/certificate-lifetimes.ts';
 import { caLifetimeMs, certificateBackdateMs, isInvalidCA, isOwnCA } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
 import { isRenewalOverdue } from '../../pki/renewal.ts';
-import { durationMs } from '../../values/duration.ts';
 import { isInFuture, type ClockReading } from '../../values/time.ts';
 import type { ObservedCertificates, ObservedLeaf } from './observed.ts';
 import type { DesiredLeafSecret, TlsSide } from './wanted.ts';
@@ -43,12 +42,8 @@ export function isNoBetter(
   return files === shown?.files || (endsEarlier && isRenewalOverdue(next, now));
 }
 
-/** The default lifetimes. After `tls` is removed from the spec, members need certificates until they have restarted. */
-const { duration, renewBefore } = specDefaults.properties.tls.properties;
+export const certificateDurationMs = ({ cluster }: ObservedCertificates): number =>
+  certificateLifetimesOf(cluster.spec.tls).duration;
 
-/** The lifetime of the certificates that are issued for a cluster: `spec.tls.duration`, or its default. */
-export const certificateDurationMs = ({ cluster: { spec } }: ObservedCertificates): number =>
-  durationMs(spec.tls?.duration ?? duration.default);
-/** How long before its expiry a certificate is renewed: `spec.tls.renewBefore`, or its default. */
-export const renewBeforeMs = ({ cluster: { spec } }: ObservedCertificates): number =>
-  durationMs(spec.tls?.renewBefore ?? renewBefore.default);
+export const renewBeforeMs = ({ cluster }: ObservedCertificates): number =>
+  certificateLifetimesOf(cluster.spec.tls).renewBefore;

@@ -1,4 +1,5 @@
 // The Certificate that cert-manager fulfils. Pure.
+import { certManagerLifetimesOf } from '../../crd/helpers/certificate-lifetimes.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
@@ -23,7 +24,7 @@ export function desiredCertificateSpec(
   cluster: EtcdCluster,
   leaf: DesiredLeafSecret,
 ): CertManagerCertificate['spec'] | undefined {
-  const { [leaf.side]: side, duration, renewBefore } = cluster.spec.tls ?? {};
+  const side = cluster.spec.tls?.[leaf.side];
   if (side?.issuer?.type !== 'CertManager') return undefined;
   const addresses = leaf.names.filter(isIPAddress);
   return {
@@ -32,8 +33,7 @@ export function desiredCertificateSpec(
     commonName: leaf.commonName,
     dnsNames: leaf.names.filter((name) => !isIPAddress(name)),
     ...(addresses.length > 0 && { ipAddresses: addresses }),
-    duration,
-    renewBefore,
+    ...certManagerLifetimesOf(cluster.spec.tls),
     privateKey: { algorithm: 'ECDSA', size: 256, rotationPolicy: 'Always' },
     usages: ['digital signature', 'server auth', 'client auth'],
   };

@@ -3,12 +3,22 @@
 // Danger avoided: somebody forgets a hold, and a certificate or its CA expires.
 import { isCARotationHeld } from '../../crd/labels.ts';
 import { isInvalidCA } from '../../pki/authority.ts';
-import { parseCertificateBundle } from '../../pki/certificate.ts';
+import { parseCertificateBundle, type CertificateFacts } from '../../pki/certificate.ts';
 import { renewalOverdueAt } from '../../pki/renewal.ts';
 import { secretPropagationMs } from '../../values/platform-times.ts';
-import { certificateDurationMs, createdAt, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
+import { earlierTime } from '../../values/time.ts';
+import {
+  certificateDurationMs,
+  createdAt,
+  hasValidCA,
+  isExternallyIssued,
+  isNoBetter,
+  renewBeforeMs,
+} from './assess.ts';
 import type { ObservedCertificates } from './observed.ts';
-import { sidesInUse } from './wanted.ts';
+import { sidesInUse, type TlsSide } from './wanted.ts';
+
+const dayMs = 24 * 3_600_000;
 
 /**
  * By when applications must have reloaded `ca.crt` or `tls.crt` for one step of a CA rotation. Times are milliseconds
@@ -40,9 +50,38 @@ export const isRotationStepHeld = (
 export function switchDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const { issuer, next } = o.authorities.client;
   if (issuer === undefined || next === undefined || isExternallyIssued(o, { name: 'server' })) return undefined;
-  const dueAt = Math.min(createdAt(o, next) + distributionMs(o), issuer.endsAt);
-  return { file: 'ca.crt', dueAt, holdLimit: lastSafeIssuance(o) };
+  return { file: 'ca.crt', dueAt: switchTime(o, issuer, next), holdLimit: lastSafeIssuance(o) };
 }
+
+/**
+ * When the next CA can issue certificates. Applications get as long as a certificate is valid to load it, at most a
+ * year, but not if a key is lost or possibly stolen. A rotation that has begun late ends before the current CA does.
+ */
+export function switchTime(
+  o: ObservedCertificates,
+  issuer: CertificateFacts | undefined,
+  next: CertificateFacts,
+): number {
+  const earliest = createdAt(o, next) + secretPropagationMs;
+  if (issuer === undefined || o.rotationAskedAt !== undefined) return earliest;
+  const planned = createdAt(o, next) + Math.min(certificateDurationMs(o), maxDistributionMs);
+  return Math.max(earliest, Math.min(planned, issuer.endsAt - marginMs(o)));
+}
+
+/**
+ * Until when members trust the former CA after a switch now: until all its certificates have expired. A CA that somebody
+ * has deleted or overwritten gets less, and a person who asks for another CA does not want to wait at all.
+ */
+export function formerTrustEndAfterSwitch(o: ObservedCertificates, side: TlsSide): number {
+  const { issuer } = o.authorities[side];
+  // The time of the request is in the past also if all clocks are ahead now.
+  if (o.rotationAskedAt !== undefined) return Math.min(o.rotationAskedAt, earlierTime(o));
+  if (issuer !== undefined) return Math.min(o.now + certificateDurationMs(o), issuer.endsAt);
+  return hasValidCA(o, side) ? o.now + marginMs(o) : earlierTime(o);
+}
+
+/** How long before its expiry members give up a certificate of a former CA. Late, since some applications know only that CA. */
+export const formerRenewBeforeMs = (o: ObservedCertificates): number => Math.min(renewBeforeMs(o) / 2, 15 * dayMs);
 
 /**
  * By when applications must reload `ca.crt`: before members give up a certificate of a former CA, which nothing can
@@ -52,7 +91,7 @@ export function reissueDeadline(o: ObservedCertificates): ReloadDeadline | undef
   const shown = o.leaves.server?.certificate;
   const isFormer = o.authorities.client.former.some(({ subject }) => subject === shown?.issuer);
   if (shown === undefined || !isFormer || isExternallyIssued(o, { name: 'server' })) return undefined;
-  const renewAt = shown.endsAt - renewBeforeMs(o) / 2;
+  const renewAt = shown.endsAt - formerRenewBeforeMs(o);
   return {
     file: 'ca.crt',
     dueAt: Math.min(renewAt, formerTrustEnd(o)),
@@ -84,8 +123,8 @@ export function copyDeadline({
  * `formerUntil`, ordinary renewals replace those.
  */
 export function forgetDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
-  const { next, former } = o.authorities.client;
-  if (next !== undefined || former.length === 0 || o.now < formerTrustEnd(o)) return undefined;
+  const { issuer, former } = o.authorities.client;
+  if (issuer === undefined || former.length === 0 || o.now < formerTrustEnd(o)) return undefined;
   const writtenAt = Math.max(...[o.leaves.client, o.leaves.server].map((leaf) => leaf?.writtenAt ?? 0));
   // Applications are locked out until they read the new CA.
   if (former.every((ca) => isInvalidCA(ca, o))) return { file: 'ca.crt', dueAt: writtenAt, holdLimit: 0 };
@@ -99,21 +138,21 @@ export function forgetDeadline(o: ObservedCertificates): ReloadDeadline | undefi
  */
 function formerTrustEnd(o: ObservedCertificates): number {
   const { issuer, next, formerUntil = 0 } = o.authorities.client;
-  return issuer === undefined && next !== undefined ? createdAt(o, next) + distributionMs(o) : formerUntil;
+  if (issuer !== undefined || next === undefined) return formerUntil;
+  return createdAt(o, next) + (o.rotationAskedAt === undefined ? marginMs(o) : secretPropagationMs);
 }
 
-/** The last time at which a new certificate outlives no CA that is in use. */
+/** The time until which a rotation can wait for applications: a margin before the first CA in use expires. */
 function lastSafeIssuance(o: ObservedCertificates): number {
   const inUse = sidesInUse(o.cluster).flatMap((side) => [o.authorities[side].issuer, ...o.authorities[side].former]);
-  return Math.min(...inUse.flatMap((each) => each?.endsAt ?? [])) - certificateDurationMs(o);
+  return Math.min(...inUse.flatMap((each) => each?.endsAt ?? [])) - marginMs(o);
 }
 
-/** How long applications get to load the next CA. */
-export const distributionMs = (o: ObservedCertificates): number =>
-  o.rotationAskedAt === undefined ? Math.min(certificateDurationMs(o), maxDistributionMs) : secretPropagationMs;
+/** What is left of a CA when its rotation stops waiting, and how long a CA stays trusted whose key is lost. */
+const marginMs = (o: ObservedCertificates): number => Math.min(certificateDurationMs(o), 90 * dayMs);
 
 /**
- * The longest wait for applications to load the next CA: half a year. Otherwise certificates of two years would expire
- * with the former CA before the next CA issues any.
+ * The longest wait for applications to load the next CA. A rotation begins two years before a CA expires, so the last
+ * certificates of that CA are valid for a year too.
  */
-const maxDistributionMs = 4_380 * 3_600_000;
+const maxDistributionMs = 365 * dayMs;

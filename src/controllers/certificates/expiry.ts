@@ -7,7 +7,7 @@ import { sidesInUse, type DesiredLeafSecret } from './wanted.ts';
 
 /**
  * The earliest expiry of these certificates and their CAs, and the earliest time at which a renewal is overdue. Only a
- * certificate that cannot be renewed gets there: the latest renewal, in a CA rotation, is at half of `renewBefore`.
+ * certificate that cannot be renewed gets there: the latest renewal, in a CA rotation, is `formerRenewBeforeMs` before its end.
  */
 export function expiryTimesOf(
   o: ObservedCertificates,

@@ -18,11 +18,12 @@ import { timeSince, earlierTime, rfc3339 } from '../../values/time.ts';
 import { createdAt, hasValidCA, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
 import {
   copyDeadline,
-  distributionMs,
   forgetDeadline,
+  formerRenewBeforeMs,
   isRotationStepHeld,
   reissueDeadline,
   switchDeadline,
+  switchTime,
 } from './deadlines.ts';
 import { expiryTimesOf } from './expiry.ts';
 import { refusedCAOf, rotationNoticeOf } from './notice.ts';
@@ -142,16 +143,14 @@ const isRotationRequested = (o: ObservedCertificates, { issuer }: CAState): bool
 
 /**
  * Whether applications have had time to load the next CA, which they get in the Secret with their certificate. Many
- * read it only when they start. So they have as long as a certificate is valid, but not when a key is lost, or possibly
- * stolen. Both sides change together, because members restart for each change.
+ * read it only when they start. Both sides change together, because members restart for each change.
  */
 function isNextAuthorityDistributed(o: ObservedCertificates, side: TlsSide): boolean {
   const { issuer, next } = o.authorities[side];
   // Applications read the next CA beside their certificate. Without the Secret, only the next CA can issue another one.
   const isFirst = !hasValidCA(o, side) || (issuer === undefined && o.leaves.client === undefined);
   if (next === undefined || isFirst || !sidesInUse(o.cluster).includes('client')) return true;
-  const waitMs = issuer === undefined ? secretPropagationMs : distributionMs(o);
-  return isInClientBundle(o, side, next) && o.now - createdAt(o, next) >= waitMs;
+  return isInClientBundle(o, side, next) && o.now >= switchTime(o, issuer, next);
 }
 
 /**
@@ -255,7 +254,7 @@ function issueIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairS
   const wanted =
     former === undefined
       ? { issuer: issuer.subject, names, renewBefore: renewBeforeMs(o) }
-      : { issuer: former, names, renewBefore: renewBeforeMs(o) / 2 };
+      : { issuer: former, names, renewBefore: formerRenewBeforeMs(o) };
   const why = renewalReasonOf(o.leaves[leaf.name]?.certificate, { ...wanted, issuerEndsAt: issuer.endsAt }, o.now);
   return why && { kind: 'Issue', leaf, why };
 }

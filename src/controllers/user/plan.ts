@@ -4,11 +4,10 @@
 // checks its users.
 import { earlierTime } from '../../values/time.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import { specDefaults } from '../../crd/gen/defaults.ts';
+import { certificateLifetimesOf } from '../../crd/helpers/certificate-lifetimes.ts';
 import type { GrantedState, PasswordGeneration } from '../../crd/helpers/grants.ts';
 import { annotations } from '../../crd/labels.ts';
 import { renewalReasonOf } from '../../pki/renewal.ts';
-import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
 import { deepEqual } from '../../values/deep-equal.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -188,24 +187,10 @@ function wantedCertificate(
   if (offer.authorities === '') return undefined;
   const kept = secret?.replacements === replacements ? secret.certificate : undefined;
   if (offer.issuer === undefined) return earlierTime(o) < (kept?.endsAt ?? 0) ? 'Keep' : undefined;
-  const { duration, renewBefore } = lifetimesOf(offer.cluster);
+  const { duration, renewBefore } = certificateLifetimesOf(offer.cluster.spec.tls);
   const wanted = { issuer: offer.issuer.subject, issuerEndsAt: offer.issuer.endsAt, names: [], renewBefore };
   if (renewalReasonOf(kept, wanted, now) === undefined) return 'Keep';
   return { commonName: userCommonNameOf(access), issuer: offer.issuer.digest, ...lifetimeOf(o, duration) };
-}
-
-const tlsDefaults = specDefaults.properties.tls.properties;
-
-/**
- * The certificate's lifetime, and `renewBefore` capped at half of it. A stored spec can have a longer one: each
- * reconcile would then issue a certificate.
- */
-function lifetimesOf({ spec: { tls } }: EtcdCluster): { readonly duration: number; readonly renewBefore: number } {
-  const duration = durationMs(tls?.duration ?? tlsDefaults.duration.default);
-  return {
-    duration,
-    renewBefore: Math.min(durationMs(tls?.renewBefore ?? tlsDefaults.renewBefore.default), duration / 2),
-  };
 }
 
 function isSecretUpToDate({ found, values, replacements, password, certificate }: WriteSecretStep): boolean {

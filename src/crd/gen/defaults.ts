@@ -210,12 +210,6 @@ export const specDefaults = {
               }
             }
           }
-        },
-        "duration": {
-          "default": "2160h"
-        },
-        "renewBefore": {
-          "default": "720h"
         }
       }
     },

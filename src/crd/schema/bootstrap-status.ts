@@ -63,6 +63,15 @@ export const restoreStatusSchema = object(
   },
 );
 
+export const credentialsStatusSchema = object('The client CA and the password seed, with which applications log in.', {
+  retained: Type.Optional(flag('The cluster has had a store or a schedule, so their Secrets stay after its deletion.')),
+  continuesEarlier: Type.Optional(
+    flag(
+      'True: the data is that of an earlier cluster with this name, whose credentials go on working if their Secrets still exist. False: the cluster has new ones. Absent until the source of the data is known.',
+    ),
+  ),
+});
+
 export const deferredSpecHashSchema = Type.Optional(
   text('While the members of a restore start with lastSettings: the hash of the edit that waits.', { maxLength: 64 }),
 );

@@ -122,7 +122,7 @@ export const messages = {
   neededCipher:
     'tls.cipherSuites must have TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256. etcd does not start without it, and members need it among each other',
   certificateDuration: `tls.duration must be a duration from 1d to 730d, such as 90d. ${units}`,
-  renewBefore: `tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. The default is 30d. ${units}`,
+  renewBefore: `tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. ${units}`,
   authTLS: 'Authentication needs client TLS: set spec.tls.client.mode to Allow or Require',
   authUndecided:
     'auth with users, roles or rootPasswordSecret needs auth.enabled. Set it to true, so that each client needs a user. Or set it to false: each client then has all rights',

@@ -2,7 +2,12 @@
 // newer report.
 import { Type, type Static } from '@sinclair/typebox';
 import { maxAlsoEntries } from '../helpers/also-limit.ts';
-import { bootstrapStatusSchema, deferredSpecHashSchema, restoreStatusSchema } from './bootstrap-status.ts';
+import {
+  bootstrapStatusSchema,
+  credentialsStatusSchema,
+  deferredSpecHashSchema,
+  restoreStatusSchema,
+} from './bootstrap-status.ts';
 import { checkRecordSchema } from './check.ts';
 import { backupStatusSchema, historyIntegrityFields } from './history.ts';
 import { memberStatusSchema } from './member-status.ts';
@@ -304,6 +309,7 @@ export const clusterStatusSchema = object(
     tenants: Type.Optional(tenantsStatusSchema),
     networkPolicy: Type.Optional(text('Name of the NetworkPolicy that the operator has created, or creates now.')),
     ...certificateTimeFields,
+    credentials: Type.Optional(credentialsStatusSchema),
     step: Type.Optional(stepStatusSchema),
     history: Type.Optional(list('The last 20 plans, the newest first.', pastPlanSchema, 20)),
     conditions: Type.Optional(

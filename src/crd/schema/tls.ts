@@ -145,15 +145,19 @@ export const tlsSchema = object(
         32,
       ),
     ),
-    duration: durationSchema(
-      'How long a certificate is valid, from 1d to 730d. Default: 2160h, which is 90d.',
-      messages.certificateDuration,
-      { default: '2160h', ...lifetimeBounds },
+    duration: Type.Optional(
+      durationSchema(
+        'How long a certificate is valid, from 1d to 730d. Default: 730d, and 90d for those of cert-manager.',
+        messages.certificateDuration,
+        lifetimeBounds,
+      ),
     ),
-    renewBefore: durationSchema(
-      'How long before its expiry the operator renews a certificate: at least 1h, and at most half of duration. Default: 720h, which is 30d.',
-      messages.renewBefore,
-      { default: '720h', ...renewBeforeBounds },
+    renewBefore: Type.Optional(
+      durationSchema(
+        'How long before its expiry a certificate is renewed: at least 1h, and at most half of duration. For this long, a process that has read its files once needs no restart. Default: half of duration, and at most 30d for cert-manager.',
+        messages.renewBefore,
+        renewBeforeBounds,
+      ),
     ),
   },
   {
@@ -169,7 +173,7 @@ export const tlsSchema = object(
         fieldPath: '.cipherSuites',
       }),
       unlessStored({
-        rule: `!${isDurationCEL('self.duration', lifetimeBounds)} || !${isDurationCEL('self.renewBefore', renewBeforeBounds)} || 2.0 * ${durationSecondsCEL('self.renewBefore')} <= ${durationSecondsCEL('self.duration')}`,
+        rule: `!has(self.duration) || !has(self.renewBefore) || !${isDurationCEL('self.duration', lifetimeBounds)} || !${isDurationCEL('self.renewBefore', renewBeforeBounds)} || 2.0 * ${durationSecondsCEL('self.renewBefore')} <= ${durationSecondsCEL('self.duration')}`,
         message: messages.renewBefore,
         fieldPath: '.renewBefore',
       }),

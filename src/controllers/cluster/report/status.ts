@@ -37,6 +37,7 @@ import { formerDomainsStatus } from '../rules/network/domain.report.ts';
 import { highestSeen, quorumLossStatusOf, recoveriesOf } from '../rules/outages/quorum-loss.report.ts';
 import { quorumOutageOf } from '../rules/outages/quorum.rule.ts';
 import { downgradeStatusOf } from '../rules/rollout/downgrade.rule.ts';
+import { credentialsStatus } from '../rules/recovery/credentials.report.ts';
 import { stepsOf } from '../rules/shared/rule.ts';
 import { stepTargetOf, type Step } from '../steps/step.ts';
 import { backupStatusOf, historyIntegrityOf } from './backup.ts';
@@ -60,6 +61,7 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     observedGeneration: o.cluster.metadata?.generation ?? 0,
     phase: clusterPhaseOf(o, plan, failure),
     ...tlsStatus(o),
+    credentials: credentialsStatus(o),
     formerDomains: formerDomainsStatus(o),
     auth: authStatus(o),
     revocation: revocationStatusOf(o, [...stepsOf(plan), ...(plan.quietAct?.steps ?? [])]),
