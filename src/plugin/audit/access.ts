@@ -2,11 +2,16 @@
 import { isTLSReported, requiresClientCertificate } from '../../crd/helpers/tls-modes.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { PolicyPeer } from '../../crd/schema/network-policy.ts';
-import { parseTimeMs } from '../../values/time.ts';
-import { formatAge } from '../text.ts';
-import { findingOf, reportedOf, unknown, unlessWarningsAreCut, type AuditInput, type Finding } from './finding.ts';
+import {
+  findingOf,
+  notReported,
+  reportedOf,
+  unknown,
+  unlessWarningsAreCut,
+  type AuditInput,
+  type Finding,
+} from './finding.ts';
 
-const notReported = 'The operator has not reported this yet.';
 const notApplied = '`kubectl etcdc status` says what the change waits for.';
 
 export function checkTLS({ cluster: { spec, status } }: AuditInput): Finding {
@@ -81,21 +86,6 @@ function admitsAll({ ipBlock, namespaceSelector, podSelector = {} }: PolicyPeer)
   if (ipBlock !== undefined) return ipBlock.cidr.endsWith('/0') && (ipBlock.except ?? []).length === 0;
   const terms = Object.values({ ...namespaceSelector }).concat(Object.values(podSelector));
   return namespaceSelector !== undefined && terms.every((each) => Object.keys(each).length === 0);
-}
-
-export function checkExpiry({ cluster, now }: AuditInput): Finding & { readonly time?: string } {
-  const { status } = cluster;
-  const { certificateExpiryTime: time, certificateRenewalDeadline: deadline = time } = status ?? {};
-  if (time === undefined || deadline === undefined)
-    return isTLSReported(status) && status?.tls === undefined
-      ? { verdict: 'OK', value: '-', details: ['The cluster has no certificates.'] }
-      : unknown(notReported);
-  const leftMs = parseTimeMs(time) - now;
-  const value = leftMs > 0 ? `in ${formatAge(leftMs)}` : 'expired';
-  const end = `The first certificate or CA ${leftMs > 0 ? 'expires' : 'has expired'} at ${time}.`;
-  if (now < parseTimeMs(deadline)) return { verdict: 'OK', value, time, details: [end] };
-  const fix = 'Repair the renewal of the certificates: `kubectl etcdc status` says why it fails.';
-  return { verdict: 'Unsafe', value, time, details: [`${end} Its renewal is overdue.`], fix };
 }
 
 export function checkDeletionProtection({ cluster }: AuditInput): Finding {

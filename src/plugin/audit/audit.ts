@@ -3,7 +3,8 @@
 import { vulnerabilitySources } from '../../etcd/vulnerabilities.ts';
 import { freshnessOf } from '../freshness.ts';
 import { formatAge } from '../text.ts';
-import { checkAuthentication, checkDeletionProtection, checkExpiry, checkNetworkPolicy, checkTLS } from './access.ts';
+import { checkAuthentication, checkDeletionProtection, checkNetworkPolicy, checkTLS } from './access.ts';
+import { checkExpiry } from './expiry.ts';
 import { checkBackup, checkEncryption, checkRestoreTest } from './backups.ts';
 import { unknown, worstOf, type AuditInput, type Finding, type Verdict } from './finding.ts';
 import { checkVersion } from './version.ts';

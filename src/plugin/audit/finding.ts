@@ -27,6 +27,8 @@ export interface Finding {
   readonly fix?: string | undefined;
 }
 
+export const notReported = 'The operator has not reported this yet.';
+
 export const unknown = (why: string, fix?: string): Finding => ({
   verdict: 'Unknown',
   value: '?',

@@ -35,6 +35,14 @@ const safeStatus: EtcdClusterStatus = {
   conditions: condition('BackedUp', 'True', 'HistoryOnTime', 'The store has the newest writes.'),
 };
 
+const withSecret = { clientMode: 'Require', peerMode: 'Require', clientSecret: 'shop-client-tls' } as const;
+const replacedUntil = (expiryTime: string) => ({
+  clientCertificates: [
+    { secret: 'shop-client-tls', issueTime: '2025-01-01T00:00:00Z', expiryTime },
+    { secret: 'shop-client-tls', issueTime: time, expiryTime: '2028-01-31T00:00:00Z' },
+  ],
+});
+
 interface Changes extends Partial<Pick<AuditInput, 'operator' | 'snapshots'>> {
   readonly name?: string;
   readonly spec?: object;
@@ -134,6 +142,13 @@ test.each<[string, Changes, object]>([
     { status: warned('A', 'B', 'C', 'D', 'E') },
     { authentication: 'Unknown', networkPolicy: 'Unknown' },
   ],
+  [
+    'stored lifetimes of 90 days',
+    { spec: { tls: { duration: '2160h' } }, status: { tls: withSecret } },
+    { expiry: 'Weak' },
+  ],
+  ['a replaced certificate that ends soon', { status: replacedUntil('2026-03-01T00:00:00Z') }, { expiry: 'Weak' }],
+  ['a replaced certificate with most of a year', { status: replacedUntil('2027-01-01T00:00:00Z') }, {}],
   ['an overdue renewal', { status: { certificateRenewalDeadline: time } }, { expiry: 'Unsafe' }],
   ['no deletion protection', { spec: { deletionProtection: false } }, { deletionProtection: 'Weak' }],
   ['protection without its policy', { status: warned('ProtectionMissing') }, { deletionProtection: 'Unsafe' }],
