@@ -17,6 +17,7 @@ import { trimObject } from './controllers/runtime/trim.ts';
 import { startUserController } from './controllers/user/controller.ts';
 import { KubeError, errorMessage } from './errors.ts';
 import { createEtcd } from './etcd/client.ts';
+import type { FindIdentity } from './etcd/credentials.ts';
 import type { Etcd } from './etcd/etcd.ts';
 import { debugPages } from './debug-pages.ts';
 import { createKube, type KubeClient } from './kube/client.ts';
@@ -130,8 +131,9 @@ const crdLogger =
 function runOperator(replica: ProcessContext): RunningOperator {
   const { config, log, metrics, kube } = replica;
   const shards = createOwnedShards(replica);
-  const etcd = createEtcdClient(metrics, kube);
-  const { namespaces, clusters, all } = startControllers(replica, etcd, shards);
+  const identities = createIdentityCache(kube, () => monotonicClock.now());
+  const etcd = createEtcdClient(metrics, identities);
+  const { namespaces, clusters, all } = startControllers(replica, { etcd, forgetIdentity: identities.forget }, shards);
   const firstOf = (ask: (controller: Controller) => string | undefined) => all.map(ask).find(Boolean);
   const stuck = () => firstOf((controller) => controller.stuck());
   const problem = leaseErrorTracker(log);
@@ -198,7 +200,7 @@ interface StartedControllers {
 
 function startControllers(
   { config, log, metrics, kube, budgets }: ProcessContext,
-  etcd: Etcd,
+  { etcd, forgetIdentity }: { readonly etcd: Etcd; readonly forgetIdentity: (secret: string) => void },
   shards: OwnedShards,
 ): StartedControllers {
   const unfenced = kube.within({ deadlineMs: writeDeadlineMs });
@@ -239,7 +241,7 @@ function startControllers(
     startScheduleController(shared),
     startHistoryController({ ...shared, agents }),
     startUserController(shared),
-    startCertificateController({ ...shared, domain: config.settings.clusterDomain }),
+    startCertificateController({ ...shared, domain: config.settings.clusterDomain, forgetIdentity }),
   ];
   return { namespaces, clusters, all: [clusters, ...others] };
 }
@@ -255,9 +257,9 @@ const agentSourceOf = ({ ownPod, agentImage, settings }: Config): AgentImageSour
   ...(agentImage === undefined ? {} : { image: agentImage }),
 });
 
-const createEtcdClient = (metrics: OperatorMetrics, kube: KubeClient) =>
+const createEtcdClient = (metrics: OperatorMetrics, findIdentity: FindIdentity) =>
   createEtcd({
-    findIdentity: createIdentityCache(kube, () => monotonicClock.now()),
+    findIdentity,
     observeCall: (call, seconds, code) => metrics.etcdCall(call, seconds, code),
     deadlines: { change: writeDeadlineMs },
   });

@@ -11,6 +11,21 @@ test/unit/controllers/agent-pod/settings.test.ts:
   - a restore binds its volume only where the member can run
 test/unit/controllers/agent-pod/sidecars.test.ts:
   - a snapshot is verified only by the answer of the agent that compares the data
+test/simulation/year/applications.test.ts:
+  - the files that an application has read work for a year, also across the planned rotation of a CA
+test/unit/controllers/certificates/lifetimes.test.ts:
+  - a deleted CA stays trusted for at most 90 days
+  - the end of a replaced certificate is remembered until it has passed
+test/unit/controllers/cluster/loop/tls/kept-client-ca.test.ts:
+  - the client CA of a cluster with a store outlives it
+  - a cluster with other data trusts no leftover CA, also after its source has changed
+  - a leftover CA is not dropped while the user can still choose or correct the source
+  - a supplied CA is never dropped
+  - a requested rotation goes on after a recovery
+test/unit/controllers/cluster/loop/tls/changed-secrets.test.ts:
+  - no advice deletes a key that members trust, or a Secret that the spec names
+  - members that show another certificate than their Secret has are not Healthy
+  - no member restarts or joins while its certificate and the key of its CA are lost
 test/unit/plugin/audit.test.ts:
   - an audit calls nothing safe that it cannot read, or knows only from an old status
   - a restore test counts only for what it has compared

@@ -93,6 +93,14 @@ spec:
               message: standby can only be set when the cluster is created, because a standby replaces all data. Remove standby, or create another EtcdCluster
             - rule: "!has(oldSelf.spec.standby) || has(self.spec.standby) || (has(oldSelf.status) && has(oldSelf.status.standby) && oldSelf.status.standby.phase in ['TakenOver'])"
               message: standby can only be removed after the takeover. Create an EtcdOperation of type Switch first. To give the standby up, delete the EtcdCluster
+            - rule: "[self.spec.?tls.?client.?issuer.?secretName.orValue('')].all(n, (oldSelf.hasValue() && oldSelf.value().spec.?tls.?client.?issuer.?secretName.orValue('') == n) || !(['-peer-ca','-client-ca','-peer-tls','-server-tls','-operator-tls','-operator-login','-client-tls'].exists(s, n == self.metadata.name + s) || self.spec.?auth.?users.orValue([]).exists(u, u.?certificate.orValue(false) && n == self.metadata.name + '-user-' + u.name)))"
+              message: the operator writes a Secret with this name for the cluster. Put your certificate into a Secret with another name, such as my-cert
+              fieldPath: .spec.tls.client.issuer.secretName
+              optionalOldSelf: true
+            - rule: "[self.spec.?tls.?peer.?issuer.?secretName.orValue('')].all(n, (oldSelf.hasValue() && oldSelf.value().spec.?tls.?peer.?issuer.?secretName.orValue('') == n) || !(['-peer-ca','-client-ca','-peer-tls','-server-tls','-operator-tls','-operator-login','-client-tls'].exists(s, n == self.metadata.name + s) || self.spec.?auth.?users.orValue([]).exists(u, u.?certificate.orValue(false) && n == self.metadata.name + '-user-' + u.name)))"
+              message: the operator writes a Secret with this name for the cluster. Put your certificate into a Secret with another name, such as my-cert
+              fieldPath: .spec.tls.peer.issuer.secretName
+              optionalOldSelf: true
             - rule: "!has(oldSelf.status) || !has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)"
               message: bootstrap.restore works only before the first member starts. You can remove it now. To restore a snapshot, create another EtcdCluster
           type: object

@@ -254,7 +254,7 @@ groups:
           severity: critical
         annotations:
           summary: No etcd-operator works, or Prometheus does not find it
-          description: etcd clusters continue to serve, but nothing repairs them. The alerts that use its metrics are silent. `kubectl -n etcd-operator-system get pods,leases`. The job `cluster-operator` must have targets.
+          description: etcd clusters continue to serve, but nothing repairs them or renews their certificates. The alerts that use its metrics are silent. `kubectl -n etcd-operator-system get pods,leases`. The job `cluster-operator` must have targets.
           runbook_url: docs/alerts.md#etcdoperatordown
       - alert: EtcdOperatorMisconfigured
         expr: max(etcd_operator_inaccessible_clusters) > 0 or max(etcd_operator_outdated_crds) > 0

@@ -113,6 +113,18 @@ export const annotations = {
   trustingSince: `${group}/trusting-since`,
   /** On the ConfigMap with the CAs: who must reload which file during a CA rotation, and by when. */
   rotationNotice: `${group}/rotation-notice`,
+  /** On the ConfigMap with the CAs: why members need a restart for their certificates, the Secret, and the members. */
+  restartNeed: `${group}/restart-need`,
+  /** On the ConfigMap with the CAs: `true` until a member has started with the client CA of an earlier cluster. */
+  leftoverCA: `${group}/leftover-ca`,
+  /** On the ConfigMap with the CAs: the Secret whose write Kubernetes refuses, because it is immutable. */
+  immutableSecret: `${group}/immutable-secret`,
+  /** On the Secret of the client CA, and on the ConfigMap with the CAs: the certificates that applications can hold. */
+  clientCertificates: `${group}/client-certificates`,
+  /** On the Secret of the client CA: when a rotation was requested that has not ended. */
+  rotationRequested: `${group}/rotation-requested`,
+  /** On the Secret of a CA: the UID of that Secret and the digest of the CA, if the operator has created it there. */
+  ownCA: `${group}/own-ca`,
   /** On the Secret of a CA: the digest of the CA that a person has supplied last. */
   suppliedCA: `${group}/supplied-ca`,
   /** On the Secret of a CA, and on the ConfigMap with the CAs: why the operator has replaced a supplied CA. */

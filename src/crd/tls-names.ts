@@ -25,6 +25,12 @@ export const tlsNames = (cluster: string) => ({
   trust: `${cluster}-trust`,
 });
 
+/** The Secrets with keys that the operator writes for a cluster. `users`: those of its spec with a certificate. */
+export function ownSecretNames(cluster: string, users: readonly string[] = []): readonly string[] {
+  const { peerAuthority, clientAuthority, peer, server, operator, login, client, user } = tlsNames(cluster);
+  return [peerAuthority, clientAuthority, peer, server, operator, login, client, ...users.map(user)];
+}
+
 /**
  * The name that members demand of each other while they trust a CA of another issuer. No wildcard in a peer or server
  * certificate of any cluster matches it.

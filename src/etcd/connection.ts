@@ -210,7 +210,9 @@ export class ConnectionPool {
   async #probeMember(open: PooledConnection): Promise<TLSProbeResult['kind'] | undefined> {
     if (open.certificate === undefined) return undefined;
     open.triedAt = performance.now();
-    const { kind } = await probeTLS(open.at, open.certificate);
+    // With the files that the Secret has now, as a client that starts. If they cannot be read, with those in use.
+    const current = await identityFor(this.#findIdentity, open.at).catch(() => undefined);
+    const { kind } = await probeTLS(open.at, current ?? open.certificate);
     if (kind !== 'Answered') this.retire(open.connection);
     return kind;
   }

@@ -54,7 +54,8 @@ export const caLifetimeMs = 10 * yearMs;
 const caRenewBeforeMs = 2 * yearMs;
 
 /** Whether the operator has created this CA, and no person has supplied it. */
-export const isOwnCA = ({ subject }: CertificateFacts): boolean => / (peer|client) CA [\da-f]{8}$/.test(subject);
+export const isOwnCA = ({ subject }: Pick<CertificateFacts, 'subject'>): boolean =>
+  / (peer|client) CA [\da-f]{8}$/.test(subject);
 
 /**
  * Whether no certificate of this CA works, by either clock. One of the operator is not valid yet if all clocks were

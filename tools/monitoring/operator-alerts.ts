@@ -13,7 +13,8 @@ export const operatorAlerts: readonly Alert[] = [
     for: '5m',
     summary: 'No etcd-operator works, or Prometheus does not find it',
     meaning: 'No replica of the operator holds its Lease, or Prometheus has no metrics of the operator.',
-    impact: 'etcd clusters continue to serve, but nothing repairs them. The alerts that use its metrics are silent.',
+    impact:
+      'etcd clusters continue to serve, but nothing repairs them or renews their certificates. The alerts that use its metrics are silent.',
     diagnosis: '`kubectl -n etcd-operator-system get pods,leases`. The job `cluster-operator` must have targets.',
     mitigation: 'Fix what the Pods report: an image, a node or a permission. The operator continues where it stopped.',
   },

@@ -1,6 +1,8 @@
 // Executes the steps of a certificate plan. Each writes one Secret or ConfigMap, except the steps of a canary.
 import { randomBytes } from 'node:crypto';
+import { serializeClientCertificates } from '../../crd/helpers/issued-certificates.ts';
 import { serializePeerTrust } from '../../crd/helpers/peer-trust.ts';
+import { serializeRestartNeed } from '../../crd/helpers/restart-need.ts';
 import { serializeRotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -8,7 +10,14 @@ import { etcdClusters } from '../../crd/kinds.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { Bug } from '../../errors.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { configMapKind, secretKind, type ConfigMap, type Secret } from '../../kube/objects.ts';
+import {
+  configMapKind,
+  secretKind,
+  type ConfigMap,
+  type Kind,
+  type KubeObject,
+  type Secret,
+} from '../../kube/objects.ts';
 import { lifetimeOf, caLifetimeMs, isCAExpiring, isInvalidCA, isOwnCA } from '../../pki/authority.ts';
 import { firstCertificateOf, splitPEMCertificates, certificateFacts, type KeyPair } from '../../pki/certificate.ts';
 import {
@@ -23,11 +32,14 @@ import { readSuppliedAuthority } from '../../pki/supplied-authority.ts';
 import { rfc3339, type ClockReading } from '../../values/time.ts';
 import type { ObservedWithKeys } from './observe.ts';
 import { certManagerCertificateKind, desiredCertificateSpec } from './cert-manager.ts';
-import { certificateDurationMs } from './assess.ts';
+import { certificateDurationMs, outlivesCluster } from './assess.ts';
+import { wantedAuthorityNotes } from './authority-notes.ts';
+import { ownCAMarkOf } from './leftover.ts';
 import { formerTrustEndAfterSwitch } from './deadlines.ts';
 import type { CertificateStep, NextPairStep } from './plan.ts';
 import {
   trustConfigMapData,
+  isAuthorityOwner,
   isOwnedBy,
   joinPemBundles,
   certificateMetadataOf,
@@ -60,7 +72,10 @@ const stepExecutors: StepExecutors = {
   BringBack: (kube, seen, { leaf }) => writeLeaf(kube, seen, leaf, tlsPairDataOf(seen.stored.lost[leaf.name])),
   WriteBundle: (kube, seen, { leaf }) => writeAndSync(kube, seen, leaf, {}),
   Publish: publishTrustBundle,
-  Delete: deleteLeafSecret,
+  Delete: (kube, { stored }, { leaf }) => deleteIfFound(kube, secretKind, stored.leaves[leaf.name]),
+  Withdraw: (kube, { stored }, { leaf }) => deleteIfFound(kube, secretKind, stored.leaves[leaf.name]),
+  Unpublish: (kube, { stored }) => deleteIfFound(kube, configMapKind, stored.trust),
+  DropAuthority: (kube, { stored }) => deleteIfFound(kube, secretKind, stored.authorities.client),
   Copy: writeNextPair,
   BeginCanary: async (kube, seen, step) => beginCanary(kube, seen, step, await nextPair(seen, step.due)),
   PassCanary: passCanary,
@@ -87,7 +102,10 @@ async function changeAuthority(
   if (step === 'Prepare') return prepareNextAuthority(kube, seen, side);
   if (secret === undefined) throw new Bug(`no Secret of the ${side} CA for the step ${step}`);
   if (step === 'Forget') return writeAuthority(kube, seen, side, { 'former.crt': '' });
+  const digest = seen.observed.authorities[side].next?.digest ?? '';
+  const isSupplied = secret.metadata?.annotations?.[annotations.suppliedCA] === digest;
   return writeAuthority(kube, seen, side, promoteNextAuthority(secret), {
+    [annotations.ownCA]: isSupplied ? '' : ownCAMarkOf(secret, digest),
     [annotations.formerUntil]: rfc3339(formerTrustEndAfterSwitch(seen.observed, side)),
   });
 }
@@ -209,10 +227,7 @@ function requestFromCertManager(kube: Kube, seen: ObservedWithKeys, { leaf }: St
   });
 }
 
-/**
- * Writes the Secret of a CA. The EtcdCluster and each PVC own it. So Kubernetes deletes the CA after the last of them,
- * and a cluster that adopts the PVCs finds it.
- */
+/** Writes the Secret of a CA, with its owners and notes. */
 function writeAuthority(
   kube: Kube,
   seen: ObservedWithKeys,
@@ -229,12 +244,16 @@ function writeAuthority(
     observed.cluster,
     side === 'peer' ? names.peerAuthority : names.clientAuthority,
   );
-  const annotated = { ...metadata, annotations: { ...metadata.annotations, ...moreAnnotations } };
+  const notes = side === 'client' ? wantedAuthorityNotes(observed) : {};
+  const annotated = { ...metadata, annotations: { ...metadata.annotations, ...notes, ...moreAnnotations } };
+  const ownerReferences = outlivesCluster(observed, side)
+    ? before.filter((each) => !isAuthorityOwner(each))
+    : [...before, ...added];
   const data = encodeSecretData({
     ...values,
     'bundle.crt': issuerFirstBundleOf({ ...found?.data, ...encodeSecretData(values) }),
   });
-  return writeSecret(kube, found, { ...annotated, ownerReferences: [...before, ...added] }, data);
+  return writeSecret(kube, found, { ...annotated, ownerReferences }, data);
 }
 
 /** Writes the trust ConfigMap: the CA bundles for the members, with expiry, users and problems in its annotations. */
@@ -259,6 +278,10 @@ function publishTrustBundle(
     [annotations.certificateProblems]: problems.join('\n'),
     [annotations.certificatesNeedPerson]: String(seen.observed.needsPerson),
     [annotations.certificateRefusal]: '',
+    [annotations.immutableSecret]: '',
+    [annotations.restartNeed]: serializeRestartNeed(published.restartNeed),
+    [annotations.clientCertificates]: serializeClientCertificates(published.clientCertificates),
+    [annotations.leftoverCA]: String(published.hasLeftoverCA ?? ''),
   };
   const metadata = { ...owned, annotations: { ...owned.annotations, ...annotated } };
   const data = trustConfigMapData(published);
@@ -275,9 +298,9 @@ export async function recordCertificateRefusal(
   kube: Kube,
   cluster: EtcdCluster,
   found: ConfigMap | undefined,
-  text: string,
+  { text, immutableSecret = '' }: { readonly text: string; readonly immutableSecret?: string | undefined },
 ): Promise<unknown> {
-  const annotated = { [annotations.certificateRefusal]: text };
+  const annotated = { [annotations.certificateRefusal]: text, [annotations.immutableSecret]: immutableSecret };
   if (found !== undefined) {
     if (!isOwnedBy(cluster, found) || certificateRefusalOf(found) === text) return undefined;
     return kube.patch(configMapKind, nameAndNamespaceOf(found), {
@@ -296,12 +319,7 @@ export async function recordCertificateRefusal(
   });
 }
 
-/** Deletes the Secret of a leaf certificate, if it was observed and still has the same UID. */
-async function deleteLeafSecret(
-  kube: Kube,
-  { stored }: ObservedWithKeys,
-  { leaf }: StepOf<'Delete'>,
-): Promise<unknown> {
-  const found = stored.leaves[leaf.name];
-  return found && kube.delete(secretKind, nameAndNamespaceOf(found), found.metadata?.uid ?? '');
+/** Deletes the object if it was observed, and still has the same UID. */
+async function deleteIfFound(kube: Kube, kind: Kind<KubeObject>, found: KubeObject | undefined): Promise<unknown> {
+  return found && kube.delete(kind, nameAndNamespaceOf(found), found.metadata?.uid ?? '');
 }

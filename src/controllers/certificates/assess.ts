@@ -1,11 +1,12 @@
 // Questions about an observation that both the plan and the deadlines for applications ask. Pure.
 import { certificateLifetimesOf } from '../../crd/helpers/certificate-lifetimes.ts';
+import { retainsCredentials } from '../../crd/helpers/kept-credentials.ts';
 import { caLifetimeMs, certificateBackdateMs, isInvalidCA, isOwnCA } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
 import { isRenewalOverdue } from '../../pki/renewal.ts';
 import { isInFuture, type ClockReading } from '../../values/time.ts';
 import type { ObservedCertificates, ObservedLeaf } from './observed.ts';
-import type { DesiredLeafSecret, TlsSide } from './wanted.ts';
+import { sidesInUse, wantedLeaves, type DesiredLeafSecret, type TlsSide } from './wanted.ts';
 
 /**
  * When a CA was created. The operator backdates its own CAs further while clocks disagree, so they are dated by their
@@ -20,6 +21,29 @@ export function createdAt({ now }: ClockReading, ca: CertificateFacts): number {
 export function hasValidCA(o: ObservedCertificates, side: TlsSide): boolean {
   const { issuer, former } = o.authorities[side];
   return issuer !== undefined || former.some((ca) => !isInvalidCA(ca, o));
+}
+
+/**
+ * The leaf certificates to maintain. A user is published before it gets one, so the operator finds each certificate
+ * again that it has to delete.
+ */
+export const leavesInUse = (o: ObservedCertificates): readonly DesiredLeafSecret[] =>
+  wantedLeaves(o.cluster, o.domain)
+    .filter(({ side }) => sidesInUse(o.cluster).includes(side))
+    .filter(({ name, commonName }) => !name.startsWith('user-') || o.published?.users.includes(commonName) === true)
+    .filter(({ name, secret }) => !o.taken.includes(`Secret/${secret}`) && o.withheld?.includes(name) !== true);
+
+/**
+ * Whether the Secret of this CA has no owner of ours, so that it outlives the cluster as its backups do. Otherwise the
+ * EtcdCluster and each PVC own it: Kubernetes deletes it after the last of them, and a cluster that adopts the PVCs finds
+ * it.
+ */
+export const outlivesCluster = ({ cluster }: ObservedCertificates, side: TlsSide): boolean =>
+  side === 'client' && retainsCredentials(cluster);
+
+export function hasWantedOwners(o: ObservedCertificates, side: TlsSide): boolean {
+  const { owners } = o.authorities[side];
+  return outlivesCluster(o, side) ? owners.length === 0 : o.owners.every(({ uid }) => owners.includes(uid));
 }
 
 /** Whether this is the server certificate, and cert-manager or the user provides it. */

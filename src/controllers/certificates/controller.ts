@@ -7,6 +7,7 @@ import { objectKeyOf, watchScopesOf, startLoop, type Controller, type Controller
 import { clockOf, type ControllerOptions } from '../runtime/options.ts';
 import { isRelevantOperationChange, OpenOperations } from '../shared/open-operations.ts';
 import { isObjectOfKind, createReconcilePorts } from '../runtime/generic-controller.ts';
+import type { CertificateSources } from './observe.ts';
 import { createSecretPoller } from './secret-poller.ts';
 import { reconcileCertificates, type CertificatePorts } from './reconcile.ts';
 import { ClusterChangeFilter } from './watch-filter.ts';
@@ -14,6 +15,7 @@ import { ClusterChangeFilter } from './watch-filter.ts';
 export interface CertificateOptions extends ControllerOptions {
   /** The DNS domain of the operator, for clusters that have none yet. */
   readonly domain: string;
+  readonly forgetIdentity?: CertificateSources['forgetIdentity'];
 }
 
 export function startCertificateController(options: CertificateOptions): Controller {
@@ -43,13 +45,14 @@ export function startCertificateController(options: CertificateOptions): Control
     },
     reconcile: (key) => poller.pollOrReconcile(key),
   });
-  const { kube, domain, namespaces, budgets } = options;
+  const { kube, domain, namespaces, budgets, forgetIdentity } = options;
   const ports: CertificatePorts = createReconcilePorts(options, loop, 'cluster', {
     kube,
     domain,
     namespaces,
     sizes: budgets.sizes,
     operations,
+    forgetIdentity,
     issuerAt: probeCertificateIssuer,
     connectAnew: probeTLS,
     ...clockOf(options),

@@ -6,7 +6,8 @@ import { isInvalidCA } from '../../pki/authority.ts';
 import { parseCertificateBundle, type CertificateFacts } from '../../pki/certificate.ts';
 import { renewalOverdueAt } from '../../pki/renewal.ts';
 import { secretPropagationMs } from '../../values/platform-times.ts';
-import { earlierTime } from '../../values/time.ts';
+import { hash } from '../../values/hash.ts';
+import { earlierTime, parseTimeMs } from '../../values/time.ts';
 import {
   certificateDurationMs,
   createdAt,
@@ -15,6 +16,7 @@ import {
   isNoBetter,
   renewBeforeMs,
 } from './assess.ts';
+import { clientCertificatesOf } from './authority-notes.ts';
 import type { ObservedCertificates } from './observed.ts';
 import { sidesInUse, type TlsSide } from './wanted.ts';
 
@@ -27,6 +29,8 @@ const dayMs = 24 * 3_600_000;
 export interface ReloadDeadline {
   /** What applications must have reloaded. */
   readonly file: 'ca.crt' | 'tls.crt';
+  /** Since when the Secrets have what is needed. */
+  readonly availableAt: number;
   /** The earliest time of the step. It can also wait for members, and for the Secrets of EtcdUsers. */
   readonly dueAt: number;
   /** When a hold of the step ends. */
@@ -50,7 +54,12 @@ export const isRotationStepHeld = (
 export function switchDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const { issuer, next } = o.authorities.client;
   if (issuer === undefined || next === undefined || isExternallyIssued(o, { name: 'server' })) return undefined;
-  return { file: 'ca.crt', dueAt: switchTime(o, issuer, next), holdLimit: lastSafeIssuance(o) };
+  return {
+    file: 'ca.crt',
+    availableAt: createdAt(o, next),
+    dueAt: switchTime(o, issuer, next),
+    holdLimit: lastSafeIssuance(o),
+  };
 }
 
 /**
@@ -94,6 +103,7 @@ export function reissueDeadline(o: ObservedCertificates): ReloadDeadline | undef
   const renewAt = shown.endsAt - formerRenewBeforeMs(o);
   return {
     file: 'ca.crt',
+    availableAt: newCertificatesSince(o),
     dueAt: Math.min(renewAt, formerTrustEnd(o)),
     holdLimit: Math.min(renewAt, lastSafeIssuance(o)),
   };
@@ -113,6 +123,7 @@ export function copyDeadline({
   const { certificate } = server;
   return {
     file: 'ca.crt',
+    availableAt: client.writtenAt,
     dueAt: Math.min(client.writtenAt + secretPropagationMs, certificate.endsAt),
     holdLimit: Math.min(...[certificate, ...parseCertificateBundle(client.bundle)].map(renewalOverdueAt)),
   };
@@ -126,10 +137,19 @@ export function forgetDeadline(o: ObservedCertificates): ReloadDeadline | undefi
   const { issuer, former } = o.authorities.client;
   if (issuer === undefined || former.length === 0 || o.now < formerTrustEnd(o)) return undefined;
   const writtenAt = Math.max(...[o.leaves.client, o.leaves.server].map((leaf) => leaf?.writtenAt ?? 0));
+  const availableAt = newCertificatesSince(o);
   // Applications are locked out until they read the new CA.
-  if (former.every((ca) => isInvalidCA(ca, o))) return { file: 'ca.crt', dueAt: writtenAt, holdLimit: 0 };
+  if (former.every((ca) => isInvalidCA(ca, o))) return { file: 'ca.crt', availableAt, dueAt: writtenAt, holdLimit: 0 };
   if (o.cluster.spec.tls?.client.requireCertificate === false) return undefined;
-  return { file: 'tls.crt', dueAt: writtenAt + secretPropagationMs, holdLimit: lastSafeIssuance(o) };
+  return { file: 'tls.crt', availableAt, dueAt: writtenAt + secretPropagationMs, holdLimit: lastSafeIssuance(o) };
+}
+
+/** Since when applications get certificates of the newest CA. Before the switch to it: since when they get that CA. */
+function newCertificatesSince(o: ObservedCertificates): number {
+  const { issuer, next = issuer } = o.authorities.client;
+  if (next === undefined) return 0;
+  const first = clientCertificatesOf(o).find((each) => issuer !== undefined && each.issuer === hash(issuer.subject));
+  return first === undefined ? createdAt(o, next) : parseTimeMs(first.issueTime);
 }
 
 /**

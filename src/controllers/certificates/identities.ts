@@ -28,7 +28,10 @@ interface CachedIdentity {
  * Creates a cached lookup of the operator's TLS client certificate, key and CAs, by the `namespace/name` of their
  * Secret.
  */
-export function createIdentityCache(kube: Kube, now: () => number): FindIdentity {
+export function createIdentityCache(
+  kube: Kube,
+  now: () => number,
+): FindIdentity & { readonly forget: (secret: string) => void } {
   const known = new Map<string, CachedIdentity>();
   const last = new Map<string, CachedIdentity>();
   const ask = async (secret: string): Promise<ClientIdentity> => {
@@ -37,7 +40,7 @@ export function createIdentityCache(kube: Kube, now: () => number): FindIdentity
     last.set(secret, { at: now(), identity: Promise.resolve(found) });
     return found;
   };
-  return (secret) => {
+  const find: FindIdentity = (secret) => {
     const found = known.get(secret);
     if (found !== undefined && now() - found.at < cacheTtlMs) return found.identity;
     evictOlderThan(known, now() - cacheTtlMs);
@@ -47,6 +50,7 @@ export function createIdentityCache(kube: Kube, now: () => number): FindIdentity
     identity.catch(() => known.delete(secret));
     return identity;
   };
+  return Object.assign(find, { forget: (secret: string) => void known.delete(secret) });
 }
 
 function evictOlderThan(known: Map<string, CachedIdentity>, before: number): void {

@@ -1,10 +1,13 @@
 // What the status says during a CA rotation: who must reload which file, and by when. Pure.
+import { inheritsCredentials } from '../../crd/helpers/kept-credentials.ts';
 import type { RotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import { etcdClusters, group } from '../../crd/kinds.ts';
 import { annotations } from '../../crd/labels.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { formatShortList } from '../../values/sentence.ts';
-import { rfc3339 } from '../../values/time.ts';
+import { secretPropagationMs } from '../../values/platform-times.ts';
+import { clockSkewToleranceMs, parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { createdAt } from './assess.ts';
 import {
   copyDeadline,
   forgetDeadline,
@@ -25,8 +28,34 @@ export function rotationNoticeOf(o: ObservedCertificates): RotationNotice | unde
   const [nearest] = [switchDeadline, reissueDeadline, copyDeadline, forgetDeadline]
     .flatMap((deadlineOf) => deadlineOf(o) ?? [])
     .toSorted((a, b) => timeOf(a) - timeOf(b));
-  if (nearest === undefined || !sidesInUse(o.cluster).includes('client')) return undefined;
-  return isPostponed(o, nearest) ? rotationHeldNotice(o, nearest) : reloadDueNotice(o, nearest);
+  if (!sidesInUse(o.cluster).includes('client')) return undefined;
+  if (nearest === undefined) return lostCANotice(o);
+  const reload = { readBefore: rfc3339(nearest.availableAt), deadline: rfc3339(timeOf(nearest)) };
+  return { ...(isPostponed(o, nearest) ? rotationHeldNotice(o, nearest) : reloadDueNotice(o, nearest)), reload };
+}
+
+/** How long a recovered cluster says that it has a new CA. The operator cannot see who has restarted. */
+const lostCANoticeMs = 24 * 3_600_000;
+
+/** The notice of a cluster that continues the data of an earlier one, and has started with a CA of its own. */
+function lostCANotice(o: ObservedCertificates): RotationNotice | undefined {
+  const { metadata, status } = o.cluster;
+  const { issuer } = o.authorities.client;
+  const created = parseTimeMs(metadata?.creationTimestamp ?? '');
+  // After a restore in place, the record is no longer that of the first start.
+  const started =
+    (status?.recoveries ?? []).length > 0 ? created : parseTimeMs(status?.bootstrap?.startTime ?? '') || created;
+  if (inheritsCredentials(o.cluster) !== true || issuer === undefined || o.now >= started + lostCANoticeMs)
+    return undefined;
+  const isFirstCA =
+    createdAt(o, issuer) >= created - clockSkewToleranceMs && createdAt(o, issuer) < started + secretPropagationMs;
+  if (!isFirstCA) return undefined;
+  return {
+    reason: 'CAReloadDue',
+    message:
+      'Applications of the earlier cluster cannot connect until they restart: its CA was lost, so this cluster has a new one.',
+    action: reloadAdvice(o, 'ca.crt', 'Now'),
+  };
 }
 
 /** Whether the user's hold of a CA rotation gives applications more time to reload than they have anyway. */

@@ -15,7 +15,7 @@ import type { Kube, Name } from '../../kube/kube.ts';
 import { maxClusterListBytes } from '../../kube/limits.ts';
 import { claimKind, podKind, type KubeObject, type Pod } from '../../kube/objects.ts';
 import type { CAState } from '../../pki/authority.ts';
-import { splitPEMCertificates, parseCertificateBundle } from '../../pki/certificate.ts';
+import { splitPEMCertificates } from '../../pki/certificate.ts';
 import { caBundleOf } from '../../pki/secret-data.ts';
 import type { ClockReading } from '../../values/time.ts';
 import { readClock, type WallClock } from '../../kube/operator-clock.ts';
@@ -34,6 +34,11 @@ import {
   type StoredCertificates,
 } from './stored.ts';
 import { hasCertificateSpec, desiredCertificateSpec } from './cert-manager.ts';
+import { notedRotationRequest } from './authority-notes.ts';
+import { isLeftover } from './leftover.ts';
+import { bundlesOf, hasLeft, trustedDigests, trustedDigestsBySide } from './member-trust.ts';
+import { nameConflictMessage, withoutRewrittenSecrets } from './name-conflicts.ts';
+import { observeRestartNeed } from './restarts.ts';
 import { observePeers, peerAuthoritiesOf } from './observe-peers.ts';
 import { needsPeerProbes } from './peer-plan.ts';
 import { externalFieldsOf, readUserProvidedTls, type UserProvidedTls, type SecretVersions } from './user-provided.ts';
@@ -60,6 +65,8 @@ export interface CertificateSources extends UserScopes, WallClock {
   /** The name of the CA whose certificate a member shows. Undefined if the member does not answer. */
   readonly issuerAt: (host: string, port: number) => Promise<string | undefined>;
   readonly connectAnew: OpenFreshConnection;
+  /** Drops the cached certificate with which the operator connects, by the `namespace/name` of its Secret. */
+  readonly forgetIdentity?: ((secret: string) => void) | undefined;
   /** The last certificates of each cluster, by `namespace/name`. A deleted one comes back if its CA is lost too. */
   readonly last: Cache<StoredCertificates['leaves']>;
 }
@@ -88,10 +95,17 @@ export async function observeCertificates(
   const probe = async (side: TlsSide, isNeeded: boolean) =>
     isNeeded ? probeMembersTls(sources.connectAnew, seen, side) : [];
   const isChanging = o.canary !== undefined || nextServerCertificateStep(o) !== undefined;
-  const [members, peers] = await Promise.all([probe('client', isChanging), probe('peer', needsPeerProbes(o))]);
+  const [members, peers, restartNeed] = await Promise.all([
+    probe('client', isChanging),
+    probe('peer', needsPeerProbes(o)),
+    observeRestartNeed(sources.connectAnew, seen),
+  ]);
   const failed = [...(isChanging ? failedCanaryProblems(o, 'client') : []), ...failedCanaryProblems(o, 'peer')];
   const problems = { problems: [...o.problems, ...failed], needsPerson: o.needsPerson || failed.length > 0 };
-  return { ...seen, observed: { ...o, members, peer: { ...o.peer, members: peers }, ...problems } };
+  return {
+    ...seen,
+    observed: { ...o, members, peer: { ...o.peer, members: peers }, ...problems, ...(restartNeed && { restartNeed }) },
+  };
 }
 
 function failedCanaryProblems(o: ObservedCertificates, side: TlsSide): readonly string[] {
@@ -109,12 +123,11 @@ async function readAll(
   at: Required<Name>,
 ): Promise<ObservedWithKeys> {
   const { kube, now } = sources;
-  const [all, request, rotation, podList, claimList] = await readObjects(sources, cluster, at);
+  const [all, request, requests, podList, claimList] = await readObjects(sources, cluster, at);
   const pods = podList.items.filter((pod) => !hasLeft(pod, claimList.items));
   const { trust, authorities, leaves } = all.stored;
   const canary = await readCanary(kube, at.name, podsWithClientTls(pods), 'client');
-  const lost = deletedLeaves(cluster, sources.last.get(objectKeyOf(cluster)), leaves);
-  sources.last.set(objectKeyOf(cluster), { ...lost, ...leaves });
+  const lost = rememberLeaves(sources, cluster, leaves);
   const report = parseTrustConfigMap(cluster, trust);
   const { published } = report;
   const before = currentTlsState({ leaves, authorities }, published);
@@ -127,7 +140,7 @@ async function readAll(
   const rest = { leaves, lost, issued: given.issued, request, canary, members: podsWithClientTls(pods) };
   const stored = { ...all.stored, ...rest, peer: peers.stored };
   const clock = readClock(sources);
-  const seen = observeAuthorities(authorities, { published, pods, leaves: leavesSeen, given }, clock);
+  const { seen, taken } = observeAuthorities(cluster, all, { published, pods, leaves: leavesSeen, given }, clock);
   const names = { cluster, domain, namesInUse: stillAdvertised(cluster, pods, leavesSeen.server?.certificate?.names) };
   const observed: ObservedCertificates = {
     ...clock,
@@ -140,38 +153,48 @@ async function readAll(
     ...externalFieldsOf(given),
     ...(given.trustedCAs === undefined ? {} : { trustedCAs: given.trustedCAs }),
     peer: peers.observed,
-    ...rotation,
+    ...latestRotationRequest([...requests, notedRotationRequest(seen.client.notes)], clock),
     ...observeCertificateCanary(canary, leaves.server),
     members: [],
     isRequested: hasCertificateSpec(request, desiredCertificateSpec(cluster, serverLeaf(names))),
-    ...problemsOf(all.taken, [given, peers.given]),
+    ...problemsOf(cluster, taken, [given, peers.given]),
     ...report,
     owners: ownersOf(cluster, claimList.items),
-    taken: all.taken,
+    taken,
   };
   return { observed: await withUserSecrets(sources, observed), stored, given: { ...given.read, ...peers.given.read } };
 }
 
 /** Reads those Kubernetes objects behind a cluster's certificates that do not depend on each other, in parallel. */
 function readObjects(sources: CertificateSources, cluster: EtcdCluster, at: Required<Name>) {
-  const { kube, now, domain } = sources;
+  const { kube, domain } = sources;
   const mine = { namespace: at.namespace, labels: { [labels.cluster]: at.name, [labels.clusterUID]: uidOf(cluster) } };
   return Promise.all([
     readStoredCertificates(kube, cluster, domain),
     readCertManagerCertificate(kube, cluster, 'client'),
-    readRotationRequest(sources, cluster, at, now()),
+    readRotationRequests(sources, cluster, at),
     kube.list(podKind, { ...mine, maxBytes: maxClusterListBytes }),
     kube.list(claimKind, { ...mine, maxBytes: maxClusterListBytes }),
   ]);
 }
 
+/** The state of both CAs, and the objects with our names that belong to others, which depends on the CAs in use. */
 function observeAuthorities(
-  authorities: StoredCertificates['authorities'],
+  cluster: EtcdCluster,
+  { stored, taken }: Awaited<ReturnType<typeof readStoredCertificates>>,
   usage: AuthorityContext,
   clock: ClockReading,
-): ObservedCertificates['authorities'] {
-  const observeSide = (side: TlsSide) => observeAuthority(authorities[side], authoritiesInUse(side, usage), clock);
-  return { peer: observeSide('peer'), client: observeSide('client') };
+) {
+  const inUse = { peer: authoritiesInUse('peer', usage), client: authoritiesInUse('client', usage) };
+  const observeSide = (side: TlsSide) => observeAuthority(stored.authorities[side], inUse[side], clock);
+  const leftover = isLeftover(cluster, stored.authorities.client, inUse.client.bundle, usage.published);
+  return {
+    seen: {
+      peer: observeSide('peer'),
+      client: { ...observeSide('client'), ...(leftover && { isLeftover: leftover }) },
+    },
+    taken: withoutRewrittenSecrets(cluster, taken, stored, inUse.peer.bundle + inUse.client.bundle),
+  };
 }
 
 /** The owners that a CA's Secret should have: the EtcdCluster, and then its PVCs. */
@@ -197,10 +220,14 @@ const currentTlsState = (
  * The certificate problems to report (name conflicts, unusable user-provided Secrets), and whether a person must act.
  */
 function problemsOf(
+  cluster: EtcdCluster,
   taken: readonly string[],
   given: readonly UserProvidedTls[],
 ): Pick<ObservedCertificates, 'problems' | 'needsPerson'> {
-  const problems = [...taken.map(nameConflictMessage), ...given.flatMap((each) => each.problems)];
+  const problems = [
+    ...taken.map((object) => nameConflictMessage(cluster, object)),
+    ...given.flatMap((each) => each.problems),
+  ];
   return { problems, needsPerson: problems.length > given.filter(({ isAwaited }) => isAwaited).length };
 }
 
@@ -211,35 +238,40 @@ const observeLeaves = (cluster: EtcdCluster, leaves: StoredCertificates['leaves'
     ),
   );
 
-/** Certificates of this cluster whose Secret was deleted since the last reconcile. */
-const deletedLeaves = (
+/** Remembers the certificates that this cluster owns. Returns those whose Secret was deleted since it last had one. */
+function rememberLeaves(
+  { last }: CertificateSources,
   cluster: EtcdCluster,
-  last: StoredCertificates['leaves'] = {},
   found: StoredCertificates['leaves'],
-): StoredCertificates['leaves'] =>
-  Object.fromEntries(
-    Object.entries(last).filter(
-      ([name, secret]) => !Object.keys(found).includes(name) && secret !== undefined && isOwnedBy(cluster, secret),
-    ),
-  );
+): StoredCertificates['leaves'] {
+  const owned = [last.get(objectKeyOf(cluster)) ?? {}, found]
+    .flatMap((leaves) => Object.entries(leaves))
+    .filter(([, secret]) => secret !== undefined && isOwnedBy(cluster, secret));
+  last.set(objectKeyOf(cluster), Object.fromEntries(owned));
+  return Object.fromEntries(owned.filter(([name]) => !Object.hasOwn(found, name)));
+}
 
-const nameConflictMessage = (object: string): string =>
-  `${object} has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.`;
-
-/** Reads when the newest open RotateCertificates operation of the cluster was asked for. */
-async function readRotationRequest(
+/** Reads when the open RotateCertificates operations of the cluster were asked for. */
+async function readRotationRequests(
   { kube, operations = new OpenOperations() }: CertificateSources,
   cluster: EtcdCluster,
   at: Required<Name>,
-  now: number,
-): Promise<Pick<ObservedCertificates, 'rotationAskedAt'>> {
-  const asked = (await operations.listForCluster(kube, at, true))
+): Promise<readonly number[]> {
+  return (await operations.listForCluster(kube, at, true))
     .filter((operation) => operation.spec.type === 'RotateCertificates' && !isRestoredObject(operation))
     .filter((operation) => !isLeftoverOperation(operation, cluster))
-    .map((operation) => requestTimeOf(operationIdentityOf(operation)))
-    // Ignores a request that is dated in the future until its controller corrects the date: each new CA would count as
-    // older than it.
-    .filter((askedAt) => askedAt <= now);
+    .map((operation) => requestTimeOf(operationIdentityOf(operation)));
+}
+
+/**
+ * Ignores a request that is dated in the future until its controller corrects the date: each new CA would count as older
+ * than it.
+ */
+function latestRotationRequest(
+  times: readonly number[],
+  { now }: ClockReading,
+): Pick<ObservedCertificates, 'rotationAskedAt'> {
+  const asked = times.filter((askedAt) => askedAt <= now);
   return asked.length === 0 ? {} : { rotationAskedAt: Math.max(...asked) };
 }
 
@@ -252,48 +284,6 @@ async function clusterWithTLS(kube: Kube, at: Required<Name>): Promise<EtcdClust
 }
 
 const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
-
-/**
- * The PVCs of members that are about to get a Pod, possibly one with earlier CAs. A member that was removed gets none.
- */
-const claimsWithoutPod = (all: readonly KubeObject[], running: readonly KubeObject[]): readonly KubeObject[] =>
-  all.filter(
-    (claim) => !isOfRemovedMember(claim) && !running.some((pod) => pod.metadata?.name === claim.metadata?.name),
-  );
-
-/** Whether the Pod is terminating, and its member gets no other. On a lost node, such a Pod can stay for ever. */
-const hasLeft = ({ metadata }: Pod, claims: readonly KubeObject[]): boolean =>
-  metadata?.deletionTimestamp !== undefined &&
-  !claims.some((claim) => claim.metadata?.name === metadata.name && !isOfRemovedMember(claim));
-
-/** A removal that is canceled leaves an empty note. */
-const isOfRemovedMember = ({ metadata }: KubeObject): boolean =>
-  (metadata?.annotations?.[annotations.removed] ?? '') !== '';
-
-const tlsAnnotationsBySide = {
-  peer: { mode: annotations.peerTLS, authorities: annotations.peerAuthorities },
-  client: { mode: annotations.clientTLS, authorities: annotations.clientAuthorities },
-} as const;
-
-/** The trusted CA bundle of each member that uses TLS, as PEM. */
-function bundlesOf(members: readonly KubeObject[], side: TlsSide): readonly string[] {
-  const { mode, authorities } = tlsAnnotationsBySide[side];
-  const annotated = members.map(({ metadata }) => metadata?.annotations ?? {});
-  return annotated.filter((each) => (each[mode] ?? 'Off') !== 'Off').map((each) => each[authorities] ?? '');
-}
-
-/** For each member with TLS on this side, the digests of the CAs that it trusts. */
-const trustedDigests = (members: readonly KubeObject[], side: TlsSide): readonly (readonly string[])[] =>
-  bundlesOf(members, side).map((bundle) => parseCertificateBundle(bundle).map(({ digest }) => digest));
-
-/** The digests of the peer and client CAs that each member trusts, including members that have only a PVC. */
-function trustedDigestsBySide(
-  running: readonly Pod[],
-  volumes: readonly KubeObject[],
-): ObservedCertificates['trusted'] {
-  const members = [...running, ...claimsWithoutPod(volumes, running)];
-  return { peer: trustedDigests(members, 'peer'), client: trustedDigests(members, 'client') };
-}
 
 /** The inputs from which `authoritiesInUse` finds the CAs that members use now. */
 interface AuthorityContext extends Pick<ObservedCertificates, 'leaves'> {

@@ -1,5 +1,7 @@
 // One observation of the certificates of a cluster: everything that a decision can use. Keys are not in it.
+import type { NotedCertificate } from '../../crd/helpers/issued-certificates.ts';
 import type { PeerTrust } from '../../crd/helpers/peer-trust.ts';
+import type { RestartNeed } from '../../crd/helpers/restart-need.ts';
 import type { RotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import type { TLSProbeResult } from '../../etcd/tls-probe.ts';
 import type { CAState } from '../../pki/authority.ts';
@@ -40,6 +42,7 @@ export interface ObservedCertificates extends ServerNameInputs, ExternalCertific
   readonly users?: readonly UserSecretState[];
   /** Certificates that `auth.users` asks for, and that would log in as the user of an EtcdUser. */
   readonly withheld?: readonly LeafName[];
+  readonly restartNeed?: RestartNeed;
   /** The EtcdCluster, and the PVCs of its members. */
   readonly owners: readonly OwnerIdentity[];
   /** Objects with our names that belong to others. `Kind/name`. */
@@ -136,8 +139,12 @@ export interface ObservedAuthority extends CAState {
   readonly chains: string;
   /** Why the operator has replaced a CA that a person has supplied. */
   readonly refusal?: string;
-  /** UIDs of the owners of the Secret. */
+  /** UIDs of the EtcdClusters and PVCs that own the Secret. */
   readonly owners: readonly string[];
+  /** The annotations of the Secret. */
+  readonly notes: Readonly<Record<string, string>>;
+  /** The operator has created the client CA for an earlier cluster, and no member of this one has started with it. */
+  readonly isLeftover?: true;
 }
 
 /** The Secret of a leaf certificate, without its key. */
@@ -173,6 +180,10 @@ export interface PublishedTrust {
   /** Which supplied CA the operator has replaced, and why. */
   readonly refusedCA?: string;
   readonly peerTrust?: PeerTrust;
+  /** Absent if there are none. */
+  readonly clientCertificates?: readonly NotedCertificate[];
+  readonly hasLeftoverCA?: true;
+  readonly restartNeed?: RestartNeed;
   /** The number of entries in the members' revocation list for clients. Absent if there are none. */
   readonly revokedClients?: number;
 }

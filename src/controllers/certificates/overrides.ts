@@ -13,24 +13,34 @@ import { configMapKind, secretKind, type Kind, type KubeObject, type ObjectMeta 
 import { reportingOverrides } from '../../kube/overridden.ts';
 import type { ReconcilePorts } from '../runtime/generic-controller.ts';
 import { certificateMetadataOf, isOwnedBy } from './stored.ts';
+import { sidesInUse } from './wanted.ts';
 import { nameAndNamespaceOf, withPreconditions, type CertificateState } from './write.ts';
 
 type MetadataPorts = Pick<ReconcilePorts<unknown>, 'kube' | 'mayWrite' | 'recordEvent'>;
 
 /**
- * Puts the operator's own labels back on the objects that the cluster owns, and applies the `secretTemplate`. No
+ * Puts the operator's own labels back on the objects of the cluster, and applies the `secretTemplate`. No
  * certificate needs either, so after a refusal the next idle reconcile tries again.
  */
 export async function updateMetadata(ports: MetadataPorts, { observed, stored }: CertificateState): Promise<void> {
   const { cluster } = observed;
   const { labels = {} } = certificateMetadataOf({ ...cluster, spec: { ...cluster.spec, inheritedMetadata: {} } }, '');
-  const secrets = [...Object.values({ ...stored.leaves }), ...Object.values(stored.authorities)];
-  const objects = [[configMapKind, stored.trust] as const, ...secrets.map((each) => [secretKind, each] as const)];
+  const ifOwned = <T extends KubeObject>(found: T | undefined) =>
+    found && isOwnedBy(cluster, found) ? found : undefined;
+  // The Secret of a CA can be without an owner.
+  const authorities = sidesInUse(cluster)
+    .filter((side) => observed.taken.length === 0 && observed.authorities[side].isLeftover !== true)
+    .map((side) => stored.authorities[side]);
+  const secrets = [...Object.values({ ...stored.leaves }).map(ifOwned), ...authorities];
+  const objects = [
+    [configMapKind, ifOwned(stored.trust)] as const,
+    ...secrets.map((each) => [secretKind, each] as const),
+  ];
   const unlabelled = objects.filter(([, object]) => !hasEntries(object?.metadata?.labels, labels));
   for (const [kind, object] of unlabelled)
     await patchOrWarn(ports, cluster, { kind, object, metadata: { labels }, what: 'put its labels back on' });
   // The Secret for applications alone: a tool that copies it must get no key of a CA, a member or the operator.
-  const object = stored.leaves.client;
+  const object = ifOwned(stored.leaves.client);
   const metadata = templatePatchOf(cluster, object);
   if (metadata !== undefined)
     await patchOrWarn(ports, cluster, { kind: secretKind, object, metadata, what: 'apply `secretTemplate` to' });
@@ -61,7 +71,7 @@ async function patchOrWarn(
   cluster: EtcdCluster,
   { kind, object, metadata, what }: MetadataPatch,
 ): Promise<void> {
-  if (object === undefined || !isOwnedBy(cluster, object)) return;
+  if (object === undefined) return;
   const at = nameAndNamespaceOf(object);
   const warn = (cause: string) => {
     const message = `The operator cannot ${what} ${kind.kind} ${at.name}: ${cause}.`;

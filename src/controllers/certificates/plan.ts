@@ -8,14 +8,20 @@ import {
   parseCertificateBundle,
   type CertificateFacts,
 } from '../../pki/certificate.ts';
-import { hasCustomAddresses } from '../../crd/helpers/advertised.ts';
-import { tlsNames } from '../../crd/tls-names.ts';
 import { renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
-import { deepEqual } from '../../values/deep-equal.ts';
 import { secretPropagationMs } from '../../values/platform-times.ts';
-import { countRevoked } from '../../pki/revocation.ts';
-import { timeSince, earlierTime, rfc3339 } from '../../values/time.ts';
-import { createdAt, hasValidCA, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
+import { timeSince, earlierTime } from '../../values/time.ts';
+import {
+  createdAt,
+  hasValidCA,
+  hasWantedOwners,
+  isExternallyIssued,
+  isNoBetter,
+  leavesInUse,
+  renewBeforeMs,
+} from './assess.ts';
+import { hasAuthorityNotes } from './authority-notes.ts';
+import { leftoverSteps } from './leftover.ts';
 import {
   copyDeadline,
   forgetDeadline,
@@ -25,20 +31,17 @@ import {
   switchDeadline,
   switchTime,
 } from './deadlines.ts';
-import { expiryTimesOf } from './expiry.ts';
-import { refusedCAOf, rotationNoticeOf } from './notice.ts';
 import type { ObservedLeaf, ObservedCertificates, PublishedTrust } from './observed.ts';
 import {
-  awaitsFirstPeerCertificate,
   isFirstPeerCopyDue,
   isPeerCertificateRevoked,
   isPeerCopyDue,
   issuesPeerCertificate,
   nextPeerRevocationList,
-  publishedPeerTrust,
   withExclusiveName,
 } from './peer-plan.ts';
 import { haveClientsReloaded, nextPropagationEnd } from './propagation.ts';
+import { isUnpublished, publishIfChanged, publishSteps, trustBundleOf } from './publish.ts';
 import { joinPemBundles } from './stored.ts';
 import { sortCanariesLast, withCanary, type CertificateCanaryStep } from './canary.ts';
 import {
@@ -48,7 +51,6 @@ import {
   serverLeaf,
   sidesInUse,
   userLeaf,
-  wantedLeaves,
   type TlsSide,
   type DesiredLeafSecret,
 } from './wanted.ts';
@@ -62,7 +64,7 @@ export type CertificateStep =
   | NextPairStep
   | CertificateCanaryStep<NextPairStep>
   | { readonly kind: 'ChangeAuthority'; readonly side: TlsSide; readonly step: CARotationStep }
-  /** Updates the owners of the CA's Secret, so that the CA lives as long as the PVCs of the members. */
+  /** Updates the owners and the notes of the CA's Secret. */
   | { readonly kind: 'KeepAuthority'; readonly side: TlsSide }
   /** Writes a deleted certificate again, because its CA is lost too. */
   | { readonly kind: 'BringBack'; readonly leaf: DesiredLeafSecret }
@@ -72,6 +74,10 @@ export type CertificateStep =
   | { readonly kind: 'WriteBundle'; readonly leaf: DesiredLeafSecret }
   /** Deletes the certificate of a user that the spec no longer lists. */
   | { readonly kind: 'Delete'; readonly leaf: DesiredLeafSecret }
+  /** Deletes a certificate of a leftover CA, the trust ConfigMap with that CA, and the CA itself. */
+  | { readonly kind: 'Withdraw'; readonly leaf: DesiredLeafSecret }
+  | { readonly kind: 'Unpublish' }
+  | { readonly kind: 'DropAuthority' }
   | { readonly kind: 'Publish'; readonly published: PublishedTrust; readonly problems: readonly string[] };
 
 /**
@@ -80,6 +86,8 @@ export type CertificateStep =
 export function planCertificates(o: ObservedCertificates): readonly CertificateStep[] {
   const sides = sidesInUse(o.cluster);
   if (o.taken.some((object) => !isUserCertificateSecret(o.cluster, object))) return publishIfChanged(o, o.published);
+  const ofLeftover = sides.includes('client') ? leftoverSteps(o) : undefined;
+  if (ofLeftover !== undefined) return ofLeftover;
   const groups = [
     sides.flatMap((side) => authoritySteps(o, side)),
     sides.flatMap((side) => requestSteps(o, side)),
@@ -95,16 +103,6 @@ function requestSteps(o: ObservedCertificates, side: TlsSide): readonly Certific
   return isRequested ? [] : [{ kind: 'Request', leaf: side === 'peer' ? externalPeerLeaf(o) : serverLeaf(o) }];
 }
 
-/**
- * The leaf certificates to maintain. A user is published before it gets one, so the operator finds each certificate
- * again that it has to delete.
- */
-const leavesInUse = (o: ObservedCertificates): readonly DesiredLeafSecret[] =>
-  wantedLeaves(o.cluster, o.domain)
-    .filter(({ side }) => sidesInUse(o.cluster).includes(side))
-    .filter(({ name, commonName }) => !name.startsWith('user-') || o.published?.users.includes(commonName) === true)
-    .filter(({ name, secret }) => !o.taken.includes(`Secret/${secret}`) && o.withheld?.includes(name) !== true);
-
 /** The client certificates that still exist for etcd users that the spec no longer lists. */
 function formerUserLeaves({ cluster, published, leaves }: ObservedCertificates): readonly DesiredLeafSecret[] {
   const wanted = certificateUsers(cluster);
@@ -114,9 +112,11 @@ function formerUserLeaves({ cluster, published, leaves }: ObservedCertificates):
     .filter(({ name }) => leaves[name] !== undefined);
 }
 
-/** The next step for the peer or client CA: advances its rotation, or updates the owners of its Secret. */
+/** The next step for the peer or client CA: advances its rotation, or updates the metadata of its Secret. */
 function authoritySteps(o: ObservedCertificates, side: TlsSide): readonly CertificateStep[] {
   const authority = o.authorities[side];
+  // A write would make it this cluster's, whose source can still change.
+  if (authority.isLeftover && authority.issuer !== undefined) return [];
   // Members learn of the next CA before they are asked whether they trust it.
   const isPublished = isUnpublished(o, side) || o.published?.bundles[side] === trustBundleOf(o, side);
   const step = nextCARotationStep(authority, {
@@ -127,7 +127,8 @@ function authoritySteps(o: ObservedCertificates, side: TlsSide): readonly Certif
     isFormerInUse: isAnyFormerInUse(o) || isRotationStepHeld(o, forgetDeadline(o)),
   });
   if (step !== undefined && (step !== 'Switch' || isPublished)) return [{ kind: 'ChangeAuthority', side, step }];
-  return hasOwners(o, authority.owners) ? [] : [{ kind: 'KeepAuthority', side }];
+  const isCurrent = hasWantedOwners(o, side) && (side === 'peer' || hasAuthorityNotes(o));
+  return isCurrent ? [] : [{ kind: 'KeepAuthority', side }];
 }
 
 /**
@@ -187,15 +188,6 @@ function isFormerInUse(o: ObservedCertificates, side: TlsSide): boolean {
     o.shown[side].some(isOld) ||
     (side === 'client' && o.leaves.client !== undefined && !haveClientsReloaded(o))
   );
-}
-
-const hasOwners = ({ owners: wanted }: Pick<ObservedCertificates, 'owners'>, owners: readonly string[]): boolean =>
-  wanted.every(({ uid }) => owners.includes(uid));
-
-/** The CAs that members trust. Undefined while one of the spec is missing. */
-function trustBundleOf({ authorities, trustedCAs }: ObservedCertificates, side: TlsSide): string | undefined {
-  if (side === 'peer') return authorities.peer.bundle;
-  return trustedCAs === undefined ? undefined : authorities.client.bundle + trustedCAs;
 }
 
 /**
@@ -328,103 +320,8 @@ const parentsOfClientCAs = ({ authorities: { client }, leaves }: ObservedCertifi
   parentsOf(client.bundle, splitPEMCertificates(client.chains + (leaves.client?.bundle ?? ''))).toSorted();
 
 /**
- * Whether the trust ConfigMap has no CA for this side (peer or client TLS), so that no member uses its certificates
- * yet.
- */
-const isUnpublished = ({ published }: ObservedCertificates, side: TlsSide): boolean =>
-  (published?.bundles[side] ?? '') === '';
-
-/**
- * Whether a newly enabled side (peer or client TLS) still lacks a certificate. If it were published, members would
- * restart, and wait for a certificate that does not exist.
- */
-const isIncomplete = (o: ObservedCertificates, side: TlsSide): boolean =>
-  (side === 'peer' && awaitsFirstPeerCertificate(o)) ||
-  (isUnpublished(o, side) &&
-    leavesInUse(o).some((leaf) => leaf.side === side && o.leaves[leaf.name]?.certificate === undefined));
-
-const nothingPublished: PublishedTrust = {
-  bundles: { peer: '', client: '' },
-  endsAt: undefined,
-  trustingSince: undefined,
-  users: [],
-  notice: undefined,
-};
-
-/**
  * Whether members still serve another certificate than the latest from cert-manager or the user. Its root CA has
  * another name than the CA that issued it.
  */
 const keepsFormerCertificate = (o: ObservedCertificates): boolean =>
   isExternallyIssued(o, { name: 'server' }) && o.issued?.certificate?.digest !== o.leaves.server?.certificate?.digest;
-
-/**
- * The step that updates the trust ConfigMap, if needed. Problems are published also while there is no certificate:
- * often they are the cause.
- */
-function publishSteps(o: ObservedCertificates, sides: readonly TlsSide[]): readonly CertificateStep[] {
-  return publishIfChanged(o, publishable(o, sides) ?? o.published);
-}
-
-/** The step that writes the trust ConfigMap, unless it is up to date or belongs to others. */
-function publishIfChanged(o: ObservedCertificates, published = nothingPublished): readonly CertificateStep[] {
-  const { published: before = nothingPublished, problems, reported, wasRefused } = o;
-  const isTaken = o.taken.includes(`ConfigMap/${tlsNames(o.cluster.metadata?.name ?? '').trust}`);
-  const isCurrent =
-    deepEqual([published, problems, o.needsPerson], [before, reported, o.askedPerson]) && wasRefused !== true;
-  return isTaken || isCurrent ? [] : [{ kind: 'Publish', published, problems }];
-}
-
-/** What the trust ConfigMap should say. Undefined while something is missing. */
-function publishable(o: ObservedCertificates, sides: readonly TlsSide[]): PublishedTrust | undefined {
-  const bundleOf = (side: TlsSide) =>
-    sides.includes(side) && !isIncomplete(o, side) ? (trustBundleOf(o, side) ?? o.published?.bundles[side]) : '';
-  const peer = bundleOf('peer');
-  const client = bundleOf('client');
-  if (peer === undefined || client === undefined) return undefined;
-  if (peer === '' && client === '') return nothingPublished;
-  const users = sides.includes('client') ? [...certificateUsers(o.cluster)].sort() : [];
-  return {
-    bundles: { peer, client },
-    ...expiryTimesOf(o, leavesInUse(o)),
-    trustingSince: trustingSince(o, sides),
-    users,
-    notice: rotationNoticeOf(o),
-    ...publishedServerNames(o, client),
-    ...refusedCAOf(o, sides),
-    ...(client === '' ? {} : publishedRevocations(o)),
-    ...(peer === '' ? {} : publishedPeerTrust(o)),
-  };
-}
-
-/**
- * The names in the server certificate, for the trust ConfigMap, so that the status can warn of a missing address.
- * Empty for a cluster without custom client addresses, which saves writes.
- */
-function publishedServerNames(o: ObservedCertificates, clientBundle: string): Pick<PublishedTrust, 'serverNames'> {
-  const serverNames = o.leaves.server?.certificate?.names.join();
-  return serverNames && clientBundle !== '' && hasCustomAddresses(o.cluster.spec) ? { serverNames } : {};
-}
-
-/** Members keep their last list, but etcd reads it only while the spec names one. */
-function publishedRevocations({ cluster, leaves }: ObservedCertificates): Pick<PublishedTrust, 'revokedClients'> {
-  const isUsed = cluster.spec.tls?.client.revocationListSecret !== undefined;
-  const revokedClients = isUsed ? countRevoked(leaves.server?.revocationList) : 0;
-  return revokedClients === 0 ? {} : { revokedClients };
-}
-
-/**
- * When the oldest trusted CA was created. While members have other CAs than they are to trust, the earlier answer
- * stays.
- */
-function trustingSince(o: ObservedCertificates, sides: readonly TlsSide[]): string | undefined {
-  const bundles = { peer: o.authorities.peer.bundle + o.peer.issuerCAs, client: trustBundleOf(o, 'client') ?? '' };
-  const wanted = (side: TlsSide) => parseCertificateBundle(bundles[side]).map(({ digest }) => digest);
-  const isCurrent = sides.every((side) => o.trusted[side].every((digests) => deepEqual(digests, wanted(side))));
-  if (!isCurrent) return o.published?.trustingSince;
-  const trusted = sides.flatMap((side) => {
-    const { issuer, next, former } = o.authorities[side];
-    return [issuer, next, ...former].filter((each) => each !== undefined);
-  });
-  return trusted.length === 0 ? undefined : rfc3339(Math.min(...trusted.map((ca) => createdAt(o, ca))));
-}

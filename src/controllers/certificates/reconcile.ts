@@ -8,7 +8,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { EventContent } from '../../kube/events.ts';
 import type { Name } from '../../kube/kube.ts';
 import { configMapKind } from '../../kube/objects.ts';
-import { splitKey } from '../../values/object-key.ts';
+import { joinKey, splitKey } from '../../values/object-key.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { observeAgainMs, type ReconcilePorts } from '../runtime/generic-controller.ts';
 import { executeCertificateStep, recordCertificateRefusal } from './act.ts';
@@ -18,6 +18,7 @@ import type { MemberTlsProbe, ObservedCertificates } from './observed.ts';
 import { failingIfOverridden, updateMetadata } from './overrides.ts';
 import { isShownByAllPeers } from './peer-plan.ts';
 import { certificateDurationMs } from './assess.ts';
+import { clientCertificatesOf } from './authority-notes.ts';
 import { planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
 import { tlsSides, type TlsSide } from './wanted.ts';
 
@@ -61,7 +62,8 @@ export async function reconcileCertificates(ports: CertificatePorts, key: string
     }
     ports.later(key, 0);
   } catch (error) {
-    if (dispositionOf(error) !== 'observeAgain') return reportRefusal(ports, { namespace, name }, error);
+    if (dispositionOf(error) !== 'observeAgain')
+      return reportRefusal(ports, { namespace, name }, error, immutableSecretOf(seen, error));
     ports.later(key, observeAgainMs);
   }
   return undefined;
@@ -80,11 +82,11 @@ function scheduleIdleReconcile(
     ports.later(key, soonMs);
     return undefined;
   }
-  const hasProblem = o.problems.length > 0;
+  const hasProblem = o.problems.length > 0 || o.restartNeed !== undefined;
   const usualMs = hasProblem || hasRevocationList(o) ? shortRequeueMs : idleRequeueMs;
   const until = Math.min(o.now + usualMs, nextPropagationEndOf(o) ?? Infinity);
   ports.later(key, Math.min(until - o.now, hasProblem ? problemPollMs : Infinity));
-  if (o.taken.length > 0 || Object.keys(given).length === 0) return undefined;
+  if (o.taken.length > 0 || o.restartNeed !== undefined || Object.keys(given).length === 0) return undefined;
   return { given, from: o.now, until, everyMs: hasProblem ? problemPollMs : userSecretPollMs };
 }
 
@@ -112,6 +114,7 @@ async function reportRefusal(
   { sources, kube, recordEvent }: CertificatePorts,
   at: Required<Name>,
   error: unknown,
+  immutableSecret?: string,
 ): Promise<never> {
   const cluster =
     isKubeRejection(error) && !isTerminatingNamespaceError(error)
@@ -124,11 +127,17 @@ async function reportRefusal(
       kube,
       cluster,
       await orAbsent(sources.kube.get(configMapKind, trustConfigMapName(at))),
-      message,
+      { text: message, immutableSecret },
     );
   }
   throw error;
 }
+
+/** The immutable Secret that Kubernetes names in its refusal. */
+const immutableSecretOf = ({ stored }: ObservedWithKeys, error: unknown): string | undefined =>
+  [...Object.values({ ...stored.leaves }), ...Object.values(stored.authorities)]
+    .flatMap((secret) => (secret?.immutable === true ? (secret.metadata?.name ?? []) : []))
+    .find((name) => String(error).includes(`"${name}"`));
 
 /**
  * Matches the text before "exceeded quota" in a Kubernetes error. It is cut off, so that the name and numbers of the
@@ -146,8 +155,11 @@ async function actOnCertificates(ports: CertificatePorts, seen: ObservedWithKeys
   for (const step of steps) {
     mayWrite(cluster.metadata?.namespace ?? '');
     await executeCertificateStep(failingIfOverridden(kube), seen, step);
+    // An earlier cluster with this name can have left its certificate in the cache.
+    if ('leaf' in step && step.leaf.name === 'operator')
+      ports.sources.forgetIdentity?.(joinKey(cluster.metadata?.namespace ?? '', step.leaf.secret));
     const message = stepMessageOf(seen.observed, step);
-    const reason = step.kind === 'Delete' ? 'CertificateDeleted' : 'CertificateIssued';
+    const reason = step.kind === 'Delete' || step.kind === 'DropAuthority' ? 'CertificateDeleted' : 'CertificateIssued';
     if (message !== undefined) recordEvent(cluster, { type: 'Normal', reason, message });
     const canaryEvent = canaryEventOf(step);
     if (canaryEvent !== undefined) recordEvent(cluster, canaryEvent);
@@ -182,10 +194,9 @@ function canaryEventOf(step: CertificateStep): EventContent | undefined {
 
 /** The Event message for a certificate step. Undefined for a step without one. */
 function stepMessageOf(o: ObservedCertificates, step: CertificateStep): string | undefined {
-  if (step.kind === 'Issue') {
-    const end = rfc3339(o.now + certificateDurationMs(o));
-    return `The operator issued the certificate in Secret ${step.leaf.secret}: ${renewalMessages[step.why]}. The certificate expires at ${end}.`;
-  }
+  if (step.kind === 'Issue') return issuanceMessageOf(o, step);
+  if (step.kind === 'DropAuthority')
+    return `The operator deleted Secret ${nameOfAuthority(o, 'client')} of an earlier cluster: this one has other data, and gets a new CA.`;
   if (step.kind === 'BringBack')
     return `The operator wrote the deleted Secret ${step.leaf.secret} again. Its CA is lost, so the next certificate comes from another CA.`;
   if (step.kind === 'Delete')
@@ -195,6 +206,18 @@ function stepMessageOf(o: ObservedCertificates, step: CertificateStep): string |
   if (o.authorities[step.side].isChanged === true)
     return `Somebody has changed Secret ${nameOfAuthority(o, step.side)}. Its CA issues certificates when all members trust it. If the operator cannot use it, it creates another, and the status says why.${step.side === 'client' ? ' Applications must read ca.crt again.' : ''}`;
   return `${authorityMessages[step.step]} (connections ${step.side === 'peer' ? 'between members' : 'with clients'}).`;
+}
+
+function issuanceMessageOf(
+  o: ObservedCertificates,
+  { leaf, why }: Extract<CertificateStep, { kind: 'Issue' }>,
+): string {
+  const end = rfc3339(Math.min(o.now + certificateDurationMs(o), o.authorities[leaf.side].issuer?.endsAt ?? Infinity));
+  const issued = `The operator issued the certificate in Secret ${leaf.secret}: ${renewalMessages[why]}. It expires at ${end}.`;
+  const replaced = clientCertificatesOf(o).findLast(({ secret }) => secret === leaf.secret);
+  return replaced === undefined
+    ? issued
+    : `${issued} Applications that read it only at their start must restart before the replaced one expires at ${replaced.expiryTime}.`;
 }
 
 function nameOfAuthority({ cluster: { metadata } }: ObservedCertificates, side: TlsSide): string {

@@ -1,10 +1,20 @@
 // The Secrets and the ConfigMap with certificates, as Kubernetes stores them. Keys stay in `StoredCertificates`, which
 // is never logged.
+import { parseClientCertificates } from '../../crd/helpers/issued-certificates.ts';
 import { parsePeerTrust } from '../../crd/helpers/peer-trust.ts';
+import { parseRestartNeed } from '../../crd/helpers/restart-need.ts';
 import { parseRotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import { etcdClusters } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import type { ConfigMap, KubeObject, ObjectMeta, Pod, Secret } from '../../kube/objects.ts';
+import {
+  claimKind,
+  type ConfigMap,
+  type KubeObject,
+  type ObjectMeta,
+  type Pod,
+  type Secret,
+} from '../../kube/objects.ts';
 import {
   splitPEMCertificates,
   certificateFacts,
@@ -70,7 +80,8 @@ export function observeAuthority(
 ): ObservedAuthority {
   const { metadata, data } = secret ?? {};
   const { issuer, next } = usableAuthoritiesOf(data, clock);
-  const owners = (metadata?.ownerReferences ?? []).map(({ uid }) => uid);
+  const owners = (metadata?.ownerReferences ?? []).filter(isAuthorityOwner).map(({ uid }) => uid);
+  const notes = { ...metadata?.annotations };
   const isLost = issuer === undefined && next === undefined;
   if (isLost || !isAccepted(issuer, data, inUse))
     return {
@@ -78,6 +89,7 @@ export function observeAuthority(
       bundle: inUse.bundle,
       chains: '',
       owners,
+      notes,
       ...(isLost ? {} : { isChanged: true }),
     };
   const former = parseCertificateBundle(secretFieldText(data, 'former.crt'));
@@ -89,8 +101,13 @@ export function observeAuthority(
     bundle: caBundleOf(data, inUse.bundle),
     chains: caChainsOf(data),
     owners,
+    notes,
   });
 }
+
+/** Whether the operator sets owners of this kind on the Secret of a CA. Those of others stay. */
+export const isAuthorityOwner = ({ kind }: Pick<OwnerIdentity, 'kind'>): boolean =>
+  [etcdClusters.kind, claimKind.kind].includes(kind);
 
 /**
  * The current and the next CA, without invalid ones. An invalid next CA stays if the current one is valid: the rotation
@@ -175,8 +192,21 @@ export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): Publish
     users: (annotated[annotations.certificateUsers] ?? '').split(',').filter((name) => name !== ''),
     notice: parseRotationNotice(annotated),
     ...parsePeerTrust(annotated),
+    ...parseRestartNeed(annotated),
+    ...clientFactsOf(
+      parseClientCertificates(annotated[annotations.clientCertificates]),
+      annotated[annotations.leftoverCA] === 'true',
+    ),
   };
 }
+
+export const clientFactsOf = (
+  clientCertificates: NonNullable<PublishedTrust['clientCertificates']>,
+  hasLeftoverCA: boolean,
+): Pick<PublishedTrust, 'clientCertificates' | 'hasLeftoverCA'> => ({
+  ...(clientCertificates.length > 0 && { clientCertificates }),
+  ...(hasLeftoverCA && { hasLeftoverCA }),
+});
 
 export const parseCertificateProblems = ({ metadata }: ConfigMap): readonly string[] =>
   (metadata?.annotations?.[annotations.certificateProblems] ?? '').split('\n').filter((line) => line !== '');

@@ -63,6 +63,9 @@ export function wantedLeaves(cluster: EtcdCluster, domain: string): readonly Des
   ];
 }
 
+export const isApplicationLeaf = ({ name }: DesiredLeafSecret): boolean =>
+  name === 'client' || name.startsWith('user-');
+
 export const memberLeafName = (side: TlsSide) => (side === 'peer' ? 'peer' : 'server');
 
 /** The peer certificate that the operator asks another issuer for. */

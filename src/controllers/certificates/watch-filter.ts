@@ -41,15 +41,17 @@ export class ClusterChangeFilter {
 const hasTLS = ({ spec, status }: EtcdCluster): boolean => spec.tls !== undefined || status?.tls !== undefined;
 
 /** Whether a CA rotates, members are probed for another certificate, or something is wrong. */
-const isChanging = ({ authorities, members, peer, problems, wasRefused }: ObservedCertificates): boolean =>
+const isChanging = ({ authorities, members, peer, problems, wasRefused, restartNeed }: ObservedCertificates): boolean =>
   tlsSides.some((side) => authorities[side].next !== undefined || authorities[side].former.length > 0) ||
   [...members, ...peer.members, ...problems].length > 0 ||
+  authorities.client.isLeftover === true ||
+  restartNeed !== undefined ||
   wasRefused === true;
 
 /** What a reconcile reads of the EtcdCluster, and whether its plan hints at a missing object. */
 function fingerprintOf(cluster: EtcdCluster): string {
   const { uid, generation, labels, annotations, deletionTimestamp } = cluster.metadata ?? {};
-  const { tls, endpoint, formerDomains } = cluster.status ?? {};
+  const { tls, endpoint, formerDomains, credentials } = cluster.status ?? {};
   return hash([
     uid,
     generation,
@@ -59,6 +61,7 @@ function fingerprintOf(cluster: EtcdCluster): string {
     tls,
     endpoint,
     formerDomains,
+    credentials,
     stageOf(cluster),
   ]);
 }

@@ -176,13 +176,14 @@ export const stages: readonly Stage[] = [
     needs: [],
     rules: [
       { rule: integrityRule, needs: ['own leader'], repairs: true },
-      { rule: certificatesRule, needs: ['names'] },
       { rule: storedVersionRule, needs: [], repairs: true },
       { rule: podsRule, needs: [], repairs: true },
       { rule: diskFaultsRule, needs: [], repairs: true },
-      { rule: firstMembersRule, needs: ['own leader', 'names', 'valid spec', 'certificates'] },
+      { rule: firstMembersRule, needs: ['own leader', 'names', 'valid spec'] },
       { rule: storeCheckRule, needs: ['own leader', 'names', 'valid spec'] },
       { rule: restoreRule, needs: ['own leader', 'names', 'valid spec'] },
+      // After the rules that find the source of the data, which decides about the CA of an earlier cluster.
+      { rule: certificatesRule, needs: ['names'] },
       { rule: bootstrapRule, needs: ['own leader', 'names', 'valid spec', 'certificates'] },
       { rule: latchesRule, needs: [], repairs: true },
       { rule: hibernateRule, needs: [] },

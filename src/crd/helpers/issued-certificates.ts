@@ -1,7 +1,8 @@
 // The certificates that one Secret for applications has had, and that still work. A process that has read its files
 // once goes on using the certificate of its start, so a replaced one is remembered until it ends. Pure.
-import { parseTimeMs } from '../../values/time.ts';
-import type { IssuedCertificate } from '../schema/tls.ts';
+import { parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { isSecretName } from '../schema/patterns.ts';
+import type { ClientCertificate, IssuedCertificate } from '../schema/tls.ts';
 
 const byIssueTime = (a: IssuedCertificate, b: IssuedCertificate): number =>
   parseTimeMs(a.issueTime) - parseTimeMs(b.issueTime);
@@ -32,3 +33,19 @@ export const replacedCertificatesOf = <T extends IssuedCertificate>(known: reado
 /** The certificate that the Secret had at this time. Undefined: it has ended, or is older than the list. */
 export const certificateAt = <T extends IssuedCertificate>(known: readonly T[], time: number): T | undefined =>
   known.toSorted(byIssueTime).findLast(({ issueTime }) => parseTimeMs(issueTime) <= time);
+
+/** A certificate in the notes of the client CA and of the trust ConfigMap. `issuer`: a hash of the name of its CA. */
+export type NotedCertificate = ClientCertificate & { readonly issuer: string };
+
+export const serializeClientCertificates = (all: readonly NotedCertificate[] = []): string =>
+  all.map(({ secret, issueTime, expiryTime, issuer }) => [secret, issueTime, expiryTime, issuer].join(' ')).join('\n');
+
+/** Leaves out damaged lines: the status would be refused with them. */
+export const parseClientCertificates = (note = ''): readonly NotedCertificate[] =>
+  note.split('\n').flatMap((line) => {
+    const [secret = '', issueTime = '', expiryTime = '', issuer = ''] = line.split(' ');
+    const [from, to] = [parseTimeMs(issueTime), parseTimeMs(expiryTime)];
+    return isSecretName(secret) && from <= to
+      ? [{ secret, issueTime: rfc3339(from), expiryTime: rfc3339(to), issuer }]
+      : [];
+  });

@@ -21,12 +21,12 @@ export const personReasons = {
     'Set `tls.client.mode` to Allow or Require. If you need no users, remove `auth`.',
   ),
   WrongSecret: person(
-    'A Secret for TLS is missing, is wrong, or belongs to others.',
+    'A Secret for TLS is missing, is wrong, is immutable or belongs to others, or members show another certificate than it has.',
     'Correct what `plan.message` names, and delete a Secret only if the message says so. The operator sees this within 10 seconds. Until then, certificates stay as they are.',
   ),
   TLSFailed: person(
     'TLS fails between the operator and the members. Clients probably cannot connect.',
-    'Read the log of a member: lines with `rejected connection` have the reason. Then correct the Secrets that `spec.tls` names. The network is not the cause.',
+    'Follow `plan.action`. If members do not trust the CA in the Secrets, it has the command that restarts them. Otherwise lines with `rejected connection` in their logs have the cause.',
   ),
   Unreachable: person(
     'The operator reaches no member, so it cannot tell whether clients do.',

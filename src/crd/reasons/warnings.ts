@@ -29,7 +29,7 @@ export const warningReasons = {
     'Repair the time synchronization of the nodes. Then delete the snapshots that are dated in the future.',
   ),
   CAReloadDue: warning(
-    'A CA rotation is in progress. After the time in the message, applications with the old `ca.crt` can fail to connect.',
+    'The CA changes, by a rotation or because a recovered cluster has lost it. Applications with the old `ca.crt` can fail to connect.',
     'Restart applications that read `ca.crt` only at their start. For more time, set the annotation `etcdoperator.dev/hold-ca-rotation`.',
   ),
   CertificateReloadDue: warning(
@@ -39,6 +39,10 @@ export const warningReasons = {
   CARotationHeld: warning(
     'The annotation `etcdoperator.dev/hold-ca-rotation` holds a CA rotation, so members still trust the old CA.',
     'Remove the annotation when all applications have reloaded their files.',
+  ),
+  IssuerSecretConflict: warning(
+    'The `secretName` of an issuer is that of a Secret which the operator writes for this cluster, so nothing renews the certificate.',
+    'Name a Secret of your own, or remove the issuer.',
   ),
   SuppliedCAReplaced: warning(
     'The operator cannot use the CA that you have written into its Secret, and has created one of its own.',

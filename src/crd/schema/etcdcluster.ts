@@ -32,7 +32,7 @@ import { serviceSchema } from './service.ts';
 import { standbyConflictRules, standbySchema, standbyTransitionRules } from './standby.ts';
 import { clusterStatusSchema, type EtcdClusterStatus } from './status.ts';
 import { storageSchema, storageTransitionRules } from './storage.ts';
-import { tlsSchema } from './tls.ts';
+import { issuerSecretRules, tlsSchema } from './tls.ts';
 
 /**
  * The CEL rules of `spec.version`: an etcd version X.Y.Z of a supported minor, and not below the oldest supported
@@ -257,6 +257,7 @@ const rootRules: readonly CELRule[] = [
   },
   ...storageTransitionRules,
   ...standbyTransitionRules,
+  ...issuerSecretRules,
   {
     rule: '!has(oldSelf.status) || !has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)',
     message: messages.restoreKept,

@@ -121,6 +121,8 @@ export const messages = {
   cipherSuites: 'tls.cipherSuites has no effect with TLS1.3, and etcd refuses both together. Remove one of them',
   neededCipher:
     'tls.cipherSuites must have TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256. etcd does not start without it, and members need it among each other',
+  issuerSecret:
+    'the operator writes a Secret with this name for the cluster. Put your certificate into a Secret with another name, such as my-cert',
   certificateDuration: `tls.duration must be a duration from 1d to 730d, such as 90d. ${units}`,
   renewBefore: `tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. ${units}`,
   authTLS: 'Authentication needs client TLS: set spec.tls.client.mode to Allow or Require',

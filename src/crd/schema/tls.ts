@@ -1,10 +1,11 @@
 // The schema of `spec.tls`.
 import { Type, type Static } from '@sinclair/typebox';
+import { ownSecretNames, tlsNames } from '../tls-names.ts';
 import { durationSchema, isDurationCEL, durationSecondsCEL } from './duration.ts';
 import { messages } from './messages.ts';
 import { secretTemplateSchema } from './metadata.ts';
 import { requiredCipherSuite, patterns } from './patterns.ts';
-import { choice, flag, list, object, text, time, unlessStored } from './schema.ts';
+import { choice, flag, list, object, text, time, unlessStored, type CELRule } from './schema.ts';
 
 export const secretKeyRefSchema = (description: string, key: string) =>
   object(description, {
@@ -180,6 +181,19 @@ export const tlsSchema = object(
     ],
   },
 );
+
+/** Refuses an issuer whose Secret the operator would overwrite. At the root, because only that has the cluster's name. */
+export const issuerSecretRules: readonly CELRule[] = ['client', 'peer'].map((side) => {
+  const name = `spec.?tls.?${side}.?issuer.?secretName.orValue('')`;
+  const isFixed = `${JSON.stringify(ownSecretNames('')).replaceAll('"', "'")}.exists(s, n == self.metadata.name + s)`;
+  const isOfUser = `self.spec.?auth.?users.orValue([]).exists(u, u.?certificate.orValue(false) && n == self.metadata.name + '${tlsNames('').user('')}' + u.name)`;
+  return {
+    rule: `[self.${name}].all(n, (oldSelf.hasValue() && oldSelf.value().${name} == n) || !(${isFixed} || ${isOfUser}))`,
+    message: messages.issuerSecret,
+    fieldPath: `.spec.tls.${side}.issuer.secretName`,
+    optionalOldSelf: true,
+  };
+});
 
 export const issuedCertificateFields = {
   issueTime: time('When the Secret got the certificate.'),

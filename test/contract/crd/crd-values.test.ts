@@ -107,6 +107,18 @@ describe('bad input', () => {
     expect((await env.api.get(`${clustersPath}/etcd`)).status).toBe(404);
   });
 
+  test.each([
+    ['client', 'etcd-server-tls', true],
+    ['peer', 'etcd-peer-ca', true],
+    ['client', 'etcd-user-shop', true],
+    ['client', 'etcd-user-provided', false],
+    ['client', 'other-server-tls', false],
+  ])('a %s issuer in Secret %s is refused: %s', async (side, secretName, isRefused) => {
+    const auth = { enabled: true, users: [{ name: 'shop', certificate: true }] };
+    const answer = await env.create({ tls: { [side]: { issuer: { type: 'Secret', secretName } } }, auth });
+    expect(isRefused ? validationMessages(answer) : answer.status).toEqual(isRefused ? [messages.issuerSecret] : 201);
+  });
+
   test.each(onlyRefusedByOperator)('$title is left to the operator', async ({ spec }) => {
     expect((await env.create(spec, 'etcd', `${strictValidation}&dryRun=All`)).message).toBe('');
   });

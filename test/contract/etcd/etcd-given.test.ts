@@ -121,6 +121,19 @@ describe.each(minorNames)('etcd %s', (minor) => {
     expect(await probeTLS({ ...at, port: 2378 }, identity)).toEqual({ kind: 'Silent' });
   });
 
+  test('an open connection does not hide files in the Secret with which no client connects', async () => {
+    await write({ 'tls.crt': lasting.pem + intermediateCA.pem, 'tls.key': lasting.key });
+    let identity = { ...client, authorities: rootCA.pem };
+    const etcd = createEtcd({ findIdentity: () => Promise.resolve(identity), deadlines: { probeInterval: 100 } });
+    const failure = () =>
+      etcd.status({ host: place.host, serverName: serviceName, tls: 'x' }).then(() => undefined, answerOfFailure);
+    expect(await failure()).toBeUndefined();
+    identity = { ...client, authorities: ended.pem };
+    for (let n = 0; n < 100 && (await failure()) === undefined; n += 1) await testEnv.tick();
+    expect(await failure()).toMatchObject({ reachable: false });
+    etcd.close();
+  });
+
   test.each(Object.entries(refusedTLSFiles))('would fail with %s', async (_, [given]) => {
     await write(given);
     // etcdctl first: Node crashes when it connects to a server whose CA has a curve of Brainpool.

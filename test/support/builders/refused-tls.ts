@@ -12,6 +12,7 @@ export const acceptedTLS: readonly { readonly title: string; readonly spec: RawS
     spec: specWithClientTLS({ extraNames: [name] }),
   })),
   { title: 'certificates in a Secret', spec: specWithClientTLS({ issuer: { type: 'Secret', secretName: 'theirs' } }) },
+  { title: 'a short lifetime alone', spec: { tls: { duration: '240h' } } },
   { title: 'certificates of two years', spec: { tls: { duration: '17520h', renewBefore: '8760h' } } },
 ];
 

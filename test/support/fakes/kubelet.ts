@@ -59,6 +59,8 @@ export class FakeKubelet {
   snapshot = snapshotEntries;
   /** What a Pod that replays a history says about its result. */
   reached: RestoredPoint = { revision: '4' };
+  /** The name of each restored snapshot in its store. */
+  restoredManifest = 'prod/old/nightly.json';
   /** The writes in the continuous backup after its newest snapshot. */
   laterWrites: readonly LogEntry[] = [];
   /**

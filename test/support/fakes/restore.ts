@@ -23,6 +23,7 @@ export const snapshotEntries: readonly LogEntry[] = ['old-1', 'old-2', 'old-3'].
 /** What the store of a fake restore Pod has. */
 interface FakeBackup {
   readonly reached: RestoredPoint;
+  readonly restoredManifest: string;
   readonly snapshot: readonly LogEntry[];
   /** The writes in the continuous backup after the snapshot. */
   readonly laterWrites: readonly LogEntry[];
@@ -44,7 +45,7 @@ export function restoreTo(disk: FakeDisk, pod: Pod, survivor: FakeDisk | undefin
   if (stored === undefined)
     return agentExitStatus('fetch', { ok: false, reason: 'LaterWrites', message: 'The store has more.' }, 'Failed');
   if (disk.identity === undefined) writeRestoredDisk(disk, pod, (survivor?.log ?? stored).filter(isData));
-  const source = survivor === undefined ? { manifestName: 'prod/old/nightly.json' } : { lastEntry: endOf(survivor) };
+  const source = survivor === undefined ? { manifestName: backup.restoredManifest } : { lastEntry: endOf(survivor) };
   const replayed = fetchTaskOf(pod).replay === undefined ? {} : { reached: backup.reached };
   return agentExitStatus('finish', { ok: true, isRestored: true, ...source, ...replayed }, 'Succeeded');
 }

@@ -1,4 +1,5 @@
 // The ConfigMaps of a cluster, other than tickets.
+import { inheritsCredentials } from '../../../crd/helpers/kept-credentials.ts';
 import { parsePublishedHistory, publishedHistoryName } from '../../../crd/helpers/published-history.ts';
 import { findAuthRecord } from '../observed/auth/auth.ts';
 import { findTrustedCAs } from '../observed/certificates.ts';
@@ -15,11 +16,13 @@ import type { LabelledObjects } from './kube.ts';
  */
 export function configMapFacts(
   cluster: ClusterName,
-  { configMaps }: LabelledObjects,
+  { configMaps, cluster: object }: LabelledObjects & Pick<Observed, 'cluster'>,
   clock: ClockReading,
 ): Pick<Observed, 'certificates' | 'history' | 'authNotes'> {
   const mine = configMaps.filter((each) => hasClusterUID(cluster)(each) || isOwned(cluster, each));
-  const certificates = findTrustedCAs(cluster.name, mine);
+  const published = findTrustedCAs(cluster.name, mine);
+  // The source of the data has changed, and the controller of certificates is about to withdraw this CA.
+  const certificates = published?.hasLeftoverCA && inheritsCredentials(object) !== true ? undefined : published;
   return withoutUndefined({
     certificates: certificates && withoutInvalidBundles(certificates, clock),
     history: parsePublishedHistory(mine.find(({ metadata }) => metadata?.name === publishedHistoryName(cluster.name))),

@@ -1,8 +1,11 @@
 // The CAs that members trust, as the controller of certificates publishes them in a ConfigMap. Without it, there are no
 // certificates yet. Pure.
+import { parseClientCertificates } from '../../../crd/helpers/issued-certificates.ts';
 import { parsePeerTrust } from '../../../crd/helpers/peer-trust.ts';
+import { parseRestartNeed, type RestartNeed } from '../../../crd/helpers/restart-need.ts';
 import { parseRotationNotice, type RotationNotice } from '../../../crd/helpers/rotation-notice.ts';
 import { annotations } from '../../../crd/labels.ts';
+import type { ClientCertificate } from '../../../crd/schema/tls.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
 import { parseTimeMs } from '../../../values/time.ts';
@@ -30,6 +33,13 @@ export interface Certificates extends Authorities {
   readonly needsPerson?: true;
   /** Why Kubernetes refuses the operator what it needs for certificates. Absent if it does not. */
   readonly refusal?: string;
+  /** The Secret that `refusal` is about, if it is immutable. */
+  readonly immutableSecret?: string;
+  readonly restartNeed?: RestartNeed;
+  /** The certificates that applications can hold. Absent if there are none. */
+  readonly clientCertificates?: readonly ClientCertificate[];
+  /** The client CA is that of an earlier cluster, and no member has started with it. */
+  readonly hasLeftoverCA?: true;
 }
 
 /** Reads the CAs from the trust ConfigMap. Applications can use its keys, too. */
@@ -44,6 +54,7 @@ export function findTrustedCAs(cluster: string, configMaps: readonly ConfigMap[]
     ...(since === undefined ? {} : { trustingSince: parseTimeMs(since) }),
     ...(refusedCA ? { refusedCA } : {}),
     ...parseCertificateAnnotations(notes),
+    ...parseClientFacts(notes),
   };
 }
 
@@ -61,10 +72,23 @@ function parseCertificateAnnotations(notes: Readonly<Record<string, string>>): O
     ...(notice && { notice }),
     ...(revokedClients > 0 && { revokedClients }),
     ...parsePeerTrust(notes),
+    ...parseRestartNeed(notes),
     ...parseExpiry(notes),
     ...(notes[annotations.certificatesNeedPerson] === 'true' ? { needsPerson: true } : {}),
     ...(refusal === '' ? {} : { refusal }),
     ...(problems === '' ? {} : { problems: problems.split('\n') }),
+  };
+}
+
+function parseClientFacts(notes: Readonly<Record<string, string>>): Omit<Certificates, keyof Authorities> {
+  const { [annotations.immutableSecret]: immutableSecret, [annotations.leftoverCA]: leftover } = notes;
+  const clientCertificates = parseClientCertificates(notes[annotations.clientCertificates]).map(
+    ({ secret, issueTime, expiryTime }) => ({ secret, issueTime, expiryTime }),
+  );
+  return {
+    ...(immutableSecret && { immutableSecret }),
+    ...(clientCertificates.length > 0 && { clientCertificates }),
+    ...(leftover === 'true' && { hasLeftoverCA: true }),
   };
 }
 

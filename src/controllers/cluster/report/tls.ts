@@ -17,15 +17,29 @@ export function tlsStatus(
   o: Observed,
 ): Pick<
   EtcdClusterStatus,
-  'endpoint' | 'externalEndpoints' | 'nodePort' | 'tls' | 'certificateExpiryTime' | 'certificateRenewalDeadline'
+  | 'endpoint'
+  | 'externalEndpoints'
+  | 'nodePort'
+  | 'tls'
+  | 'certificateExpiryTime'
+  | 'certificateRenewalDeadline'
+  | 'clientCertificates'
+  | 'caReload'
 > {
   const scheme = clientSchemeOf(tlsInEffect(o), targetTLS(o).client);
   const addresses = { endpoint: clientURLOfService(clusterName(o), scheme), ...externalAddressStatus(o, scheme) };
   if (!needsCertificates(o)) return addresses;
   const tls = modesStatus(o);
-  const { endsAt, overdueAt } = o.certificates ?? {};
+  const { endsAt, overdueAt, clientCertificates, notice } = o.certificates ?? {};
   if (endsAt === undefined || overdueAt === undefined) return { ...addresses, tls };
-  return { ...addresses, tls, certificateExpiryTime: rfc3339(endsAt), certificateRenewalDeadline: rfc3339(overdueAt) };
+  return {
+    ...addresses,
+    tls,
+    certificateExpiryTime: rfc3339(endsAt),
+    certificateRenewalDeadline: rfc3339(overdueAt),
+    ...(clientCertificates && { clientCertificates: [...clientCertificates] }),
+    ...(notice?.reload && { caReload: notice.reload }),
+  };
 }
 
 function modesStatus(o: Observed): TLSStatus {

@@ -43,6 +43,7 @@ import {
 import type { Warning } from '../rules/shared/warning.ts';
 import { overriddenVolumeWarning } from '../rules/storage/overridden.report.ts';
 import { growthWarning, quotaWarning, smallVolumeWarning, walWarning } from '../rules/storage/growth.report.ts';
+import { ownIssuerSecretWarning } from '../rules/tls/issuer-secret.report.ts';
 import { openClientPortWarning, openPeerPortWarning } from '../rules/tls/open-ports.report.ts';
 import { changedPeerURLWarning } from '../rules/tls/peer-urls.report.ts';
 import { assumedConnections, largeRevocationListOf } from '../rules/tls/revocation-list.ts';
@@ -69,6 +70,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   shortLivedPodsWarning,
   caRotationWarning,
   suppliedCAWarning,
+  ownIssuerSecretWarning,
   unmovedServiceWarnings,
   formerTenantsWarning,
   growthWarning,
@@ -139,7 +141,9 @@ function apiServerClocksWarning({ apiServerSpreadMs: ms }: Observed): Warning | 
  * can have stopped, leaving it stale.
  */
 function caRotationWarning({ certificates, members }: Observed): Warning | undefined {
-  return members.some((m) => currentTLS(m).client !== 'Off') ? certificates?.notice : undefined;
+  if (certificates?.notice === undefined || members.every((m) => currentTLS(m).client === 'Off')) return undefined;
+  const { reason, message, action } = certificates.notice;
+  return { reason, message, action };
 }
 
 function suppliedCAWarning({ certificates, members }: Observed): Warning | undefined {

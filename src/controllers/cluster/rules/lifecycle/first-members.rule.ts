@@ -10,6 +10,7 @@ import { diagnose, isReadyToStart } from '../../assess/diagnosis/diagnose.ts';
 import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { formatMemberNames, memberNamed } from '../../assess/members.ts';
 import { volumeSizeForBackup } from '../../assess/storage/growth.ts';
+import { haveAllCertificates } from '../../assess/tls/tls.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -50,8 +51,9 @@ function createFirstMembers(o: Observed): RuleVerdict {
   const chosen = chooseMembers(o);
   if (chosen === undefined) return waitForFreeNames;
   // The rule `restore` creates the member that gets the data of a snapshot. Members that wait for the check of the
-  // store get no PVC yet, because a restore would delete it again.
-  if (chosen.restore !== undefined || awaitedStore(o) !== undefined) return recordBootstrap(chosen, '');
+  // store get no PVC yet, because a restore would delete it again. Certificates can depend on this record.
+  if (chosen.restore !== undefined || awaitedStore(o) !== undefined || !haveAllCertificates(o))
+    return recordBootstrap(chosen, '');
   const { version } = chosen;
   const steps = createMembersSteps(o, chosen.members, { version, role: 'voter' });
   return recordBootstrap(chosen, '', steps);

@@ -8,12 +8,14 @@ import { deepEqual } from '../../../../values/deep-equal.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { areFirstMembersFinal, clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { memberNamed } from '../../assess/members.ts';
+import { needsCertificates } from '../../assess/tls/tls.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { mayStartAnew } from './adoption.ts';
 import { awaitedStore, restoreNeededBy } from './from-backup.ts';
 
 export function credentialsStatus(o: Observed): EtcdClusterStatus['credentials'] {
+  if (!needsCertificates(o)) return undefined;
   // Backups outlive the removal of their store or schedule too.
   const retained = retainsCredentials(o.cluster) || o.schedules !== undefined || undefined;
   const continuesEarlier = continuesEarlierCluster(o);
@@ -24,14 +26,16 @@ export function credentialsStatus(o: Observed): EtcdClusterStatus['credentials']
  * Whether the first data is that of an earlier cluster with this namespace and name: its PVCs, or a backup from any
  * store. Undefined until that is known. A restore in place does not change the answer.
  */
-export function continuesEarlierCluster(o: Observed): boolean | undefined {
+function continuesEarlierCluster(o: Observed): boolean | undefined {
   const known = inheritsCredentials(o.cluster);
   const record = o.cluster.status?.bootstrap;
   if (areFirstMembersFinal(o) && known !== undefined) return known;
   if (o.cluster.spec.standby !== undefined && mayStartAnew(o)) return false;
-  if (record === undefined) return latchedClusterID(o) === undefined ? known : true;
+  if (record === undefined) return latchedClusterID(o) === undefined ? undefined : true;
   if (record.survivors !== undefined) return true;
-  if (!areFirstMembersFinal(o) && !isSourceChosen(o, record)) return known;
+  if (areFirstMembersFinal(o)) return restoresOwnBackup(o, record) ?? false;
+  if (!isSourceChosen(o, record)) return undefined;
+  // The answer lasts through a retry of the restore.
   return record.restore !== undefined && (restoresOwnBackup(o, record) ?? known);
 }
 

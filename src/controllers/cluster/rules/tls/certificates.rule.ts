@@ -2,15 +2,16 @@
 import { currentTLS, hasCertificates, haveAllCertificates } from '../../assess/tls/tls.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { wait, type Rule } from '../shared/rule.ts';
+import { stallOnUnusableCertificate } from './restarts.ts';
 import { reportCertificateProblem, stallOnExpiredPeerCertificate } from './tls.ts';
 
 export const certificatesRule: Rule = {
   name: 'certificates',
-  does: 'Waits until the certificates for members with TLS exist. Holds back restarts after the peer certificate has expired.',
+  does: 'Waits until the certificates for members with TLS exist. Holds back restarts after the peer certificate has expired. Reports members that trust no CA whose key is left.',
   avoids: 'A new Pod trusts no CA, so no other member can connect to it.',
   decide(o) {
     if (isHibernated(o)) return undefined;
-    if (haveAllCertificates(o)) return stallOnExpiredPeerCertificate(o);
+    if (haveAllCertificates(o)) return stallOnExpiredPeerCertificate(o) ?? stallOnUnusableCertificate(o);
     // Members without TLS are repaired meanwhile.
     const isBlocking = o.members.length === 0 || o.members.some((m) => !hasCertificates(o, currentTLS(m)));
     const lacks = isBlocking ? (['certificates'] as const) : [];

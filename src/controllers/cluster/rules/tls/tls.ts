@@ -1,11 +1,12 @@
 // Waits because of TLS: a Secret is wrong, or members refuse the operator. Pure.
 import { isQuotaRefusal } from '../../../../errors.ts';
 import { rfc3339 } from '../../../../values/time.ts';
+import { clusterName } from '../../assess/identity.ts';
 import { currentTLS, podTLS } from '../../assess/tls/tls.ts';
 import { effectiveSpecOf } from '../../observed/effective-spec.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { kubectl, patchSpecCommand } from '../shared/commands.ts';
+import { createOperationCommand, kubectl, patchSpecCommand } from '../shared/commands.ts';
 import { stalled, wait, type Held, type UnmetNeeds } from '../shared/rule.ts';
 import { describeClientImpact } from '../shared/slow-members.ts';
 
@@ -73,9 +74,21 @@ export function waitForPeerCertificates({ certificates }: Observed): Held | unde
 function stallOnIssuanceRefusal(o: Observed, unmet: UnmetNeeds = []): Held | undefined {
   const { certificates } = o;
   if (certificates?.refusal === undefined) return undefined;
+  if (certificates.immutableSecret !== undefined) return stallOnImmutableSecret(o, certificates.immutableSecret, unmet);
   return stalled('MissingPermission', `The operator cannot issue or renew certificates: ${certificates.refusal}.`, {
     next: 'The operator tries again at least every minute. Certificates stay valid until they expire.',
     action: issuanceRefusalAdvice(o, certificates.refusal),
+    lacks: unmet,
+  });
+}
+
+/** The command keeps the data: the Secret can have the key of a CA. A kubelet never follows that Secret again. */
+function stallOnImmutableSecret(o: Observed, secret: string, unmet: UnmetNeeds): Held {
+  const { namespace } = clusterName(o);
+  const replace = `kubectl -n ${namespace} get secret ${secret} -o yaml | grep -v '^immutable:' | kubectl replace --force -f -`;
+  return stalled('WrongSecret', `The operator cannot renew certificates: Secret ${secret} is immutable.`, {
+    next: 'Certificates stay valid until they expire. Pods that mount this Secret get a new one only after a restart.',
+    action: `Exempt the Secret from the policy that makes it immutable, and run \`${replace}\`. Then restart the members: ${createOperationCommand(o, { type: 'Restart' })}.`,
     lacks: unmet,
   });
 }
@@ -130,7 +143,7 @@ function stallOnRejectedHandshake(
     next: 'The operator tries again at every reconcile.',
     action: hasOnlyOldCAs(o, found)
       ? `The members do not trust the new CA yet. Unless their data is in memory, restart one after another: ${kubectl(o, `delete pod ${found.name}`)}.`
-      : `Look for "rejected connection" in the log: ${kubectl(o, `logs ${found.name}`)}. Then correct the Secrets that \`spec.tls\` names.`,
+      : `Look for "rejected connection" in the log: ${kubectl(o, `logs ${found.name}`)}. Then correct the certificate or CA that it names.`,
     lacks: unmet,
   });
 }

@@ -32,17 +32,7 @@ const secure = (m: ObservedMember): ObservedMember => latch({ peerTLS: 'On', cli
 const lost = members(member('a', voter()), member('b', voter()), member('c', voter(), secure));
 
 const expected = { kind: 'wait', reason: 'WaitingForCertificates' } as const;
-const ofNewPods = [
-  'first-members',
-  'bootstrap',
-  'login',
-  'stuck-member',
-  'scale',
-  'correction',
-  'rollout',
-  'faults',
-  'rebalance',
-];
+const ofNewPods = ['bootstrap', 'login', 'stuck-member', 'scale', 'correction', 'rollout', 'faults', 'rebalance'];
 
 testRuleTable(certificatesRule, {
   'a cluster without TLS needs none': { given: observed() },
