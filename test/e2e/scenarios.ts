@@ -111,6 +111,8 @@ import { preparedRestores } from './recovery/restore-with-prepared-pods.ts';
 import { correction, failedChange } from './rollout/wrong-spec-corrected.ts';
 import { sidecars } from './rollout/sidecars.ts';
 import { unreadySidecar } from './membership/unready-sidecar.ts';
+import { secretsChanged } from './tls/changed-secrets.ts';
+import { accessKept } from './clients/access-kept.ts';
 import { tlsRenewed } from './tls/renewed-server-certificate.ts';
 import { snapshotsAfterRotation } from './backups/store-credentials-rotation.ts';
 import { storageGrows } from './storage/automatic-growth.ts';
@@ -168,6 +170,8 @@ export const scenarios: readonly Scenario[] = [
   quorumLost,
   tlsFromSecret,
   tlsRenewed,
+  secretsChanged,
+  accessKept,
   peerIssuer,
   peerSecret,
   sidecars,

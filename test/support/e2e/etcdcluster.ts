@@ -57,6 +57,7 @@ export interface ClusterSpecInput {
       readonly mode?: 'Disabled' | 'Allow' | 'Require';
       readonly issuer?: object;
       readonly requireCertificate?: boolean;
+      readonly extraNames?: readonly string[];
     };
     readonly peer?: {
       readonly mode?: 'Disabled' | 'Require';
