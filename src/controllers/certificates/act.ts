@@ -36,7 +36,7 @@ import { certificateDurationMs, outlivesCluster } from './assess.ts';
 import { wantedAuthorityNotes } from './authority-notes.ts';
 import { ownCAMarkOf } from './leftover.ts';
 import { formerTrustEndAfterSwitch } from './deadlines.ts';
-import type { CertificateStep, NextPairStep } from './plan.ts';
+import type { CertificateStep, NextPairStep } from './steps.ts';
 import {
   trustConfigMapData,
   isAuthorityOwner,

@@ -11,7 +11,7 @@ import { certificateFacts } from '../../pki/certificate.ts';
 import { secretFieldText } from '../../pki/secret-data.ts';
 import { maxClockSkewMs, parseTimeMs } from '../../values/time.ts';
 import type { ObservedCertificates, PublishedTrust } from './observed.ts';
-import type { CertificateStep } from './plan.ts';
+import type { CertificateStep } from './steps.ts';
 import { wantedLeaves } from './wanted.ts';
 
 /** The mark of a CA that the operator has created. It holds neither for a copy of the Secret, nor for another CA. */

@@ -1,6 +1,6 @@
 // What the operator does next about the certificates of a cluster. CAs come first, then certificates, and then the
 // ConfigMap that the members need. So a member never gets a certificate before all members trust its CA. Pure.
-import { nextCARotationStep, type CAState, type CARotationStep } from '../../pki/authority.ts';
+import { nextCARotationStep, type CAState } from '../../pki/authority.ts';
 import {
   splitPEMCertificates,
   certificateFacts,
@@ -8,7 +8,7 @@ import {
   parseCertificateBundle,
   type CertificateFacts,
 } from '../../pki/certificate.ts';
-import { renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
+import { renewalReasonOf } from '../../pki/renewal.ts';
 import { secretPropagationMs } from '../../values/platform-times.ts';
 import { timeSince, earlierTime } from '../../values/time.ts';
 import {
@@ -31,7 +31,7 @@ import {
   switchDeadline,
   switchTime,
 } from './deadlines.ts';
-import type { ObservedLeaf, ObservedCertificates, PublishedTrust } from './observed.ts';
+import type { ObservedLeaf, ObservedCertificates } from './observed.ts';
 import {
   isFirstPeerCopyDue,
   isPeerCertificateRevoked,
@@ -42,8 +42,9 @@ import {
 } from './peer-plan.ts';
 import { haveClientsReloaded, nextPropagationEnd } from './propagation.ts';
 import { isUnpublished, publishIfChanged, publishSteps, trustBundleOf } from './publish.ts';
+import type { CertificateStep, NextPairStep } from './steps.ts';
 import { joinPemBundles } from './stored.ts';
-import { sortCanariesLast, withCanary, type CertificateCanaryStep } from './canary.ts';
+import { sortCanariesLast, withCanary } from './canary.ts';
 import {
   certificateUsers,
   externalPeerLeaf,
@@ -54,31 +55,6 @@ import {
   type TlsSide,
   type DesiredLeafSecret,
 } from './wanted.ts';
-
-export type NextPairStep =
-  | { readonly kind: 'Issue'; readonly leaf: DesiredLeafSecret; readonly why: RenewalReason }
-  /** Copies the certificate of another issuer. */
-  | { readonly kind: 'Copy'; readonly leaf: DesiredLeafSecret };
-
-export type CertificateStep =
-  | NextPairStep
-  | CertificateCanaryStep<NextPairStep>
-  | { readonly kind: 'ChangeAuthority'; readonly side: TlsSide; readonly step: CARotationStep }
-  /** Updates the owners and the notes of the CA's Secret. */
-  | { readonly kind: 'KeepAuthority'; readonly side: TlsSide }
-  /** Writes a deleted certificate again, because its CA is lost too. */
-  | { readonly kind: 'BringBack'; readonly leaf: DesiredLeafSecret }
-  /** Asks cert-manager for a certificate. */
-  | { readonly kind: 'Request'; readonly leaf: DesiredLeafSecret }
-  /** The certificate stays, and only the files beside it change. */
-  | { readonly kind: 'WriteBundle'; readonly leaf: DesiredLeafSecret }
-  /** Deletes the certificate of a user that the spec no longer lists. */
-  | { readonly kind: 'Delete'; readonly leaf: DesiredLeafSecret }
-  /** Deletes a certificate of a leftover CA, the trust ConfigMap with that CA, and the CA itself. */
-  | { readonly kind: 'Withdraw'; readonly leaf: DesiredLeafSecret }
-  | { readonly kind: 'Unpublish' }
-  | { readonly kind: 'DropAuthority' }
-  | { readonly kind: 'Publish'; readonly published: PublishedTrust; readonly problems: readonly string[] };
 
 /**
  * Plans the next steps for a cluster's CAs and certificates, which do not depend on each other. Empty: nothing to do.

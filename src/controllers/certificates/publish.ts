@@ -11,7 +11,7 @@ import { expiryTimesOf } from './expiry.ts';
 import { refusedCAOf, rotationNoticeOf } from './notice.ts';
 import type { ObservedCertificates, PublishedTrust } from './observed.ts';
 import { awaitsFirstPeerCertificate, publishedPeerTrust } from './peer-plan.ts';
-import type { CertificateStep } from './plan.ts';
+import type { CertificateStep } from './steps.ts';
 import { clientFactsOf } from './stored.ts';
 import { certificateUsers, type TlsSide } from './wanted.ts';
 

@@ -19,7 +19,8 @@ import { failingIfOverridden, updateMetadata } from './overrides.ts';
 import { isShownByAllPeers } from './peer-plan.ts';
 import { certificateDurationMs } from './assess.ts';
 import { clientCertificatesOf } from './authority-notes.ts';
-import { planCertificates, nextPropagationEndOf, type CertificateStep } from './plan.ts';
+import { planCertificates, nextPropagationEndOf } from './plan.ts';
+import type { CertificateStep } from './steps.ts';
 import { tlsSides, type TlsSide } from './wanted.ts';
 
 export interface CertificatePorts extends ReconcilePorts<CertificateSources> {

@@ -1,11 +1,12 @@
 // Warns of an issuer whose Secret is one that the operator writes. The CRD refuses that, but not in a stored spec. Pure.
 import { ownSecretNames } from '../../../../crd/tls-names.ts';
 import { clusterName } from '../../assess/identity.ts';
+import { effectiveSpecOf } from '../../observed/effective-spec.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Warning } from '../shared/warning.ts';
 
 export function ownIssuerSecretWarning(o: Observed): Warning | undefined {
-  const { tls, auth } = o.cluster.spec;
+  const { tls, auth } = effectiveSpecOf(o);
   const users = (auth?.users ?? []).flatMap(({ name, certificate }) => (certificate ? [name] : []));
   const own = ownSecretNames(clusterName(o).name, users);
   const side = (['client', 'peer'] as const).find((each) => own.includes(tls?.[each].issuer?.secretName ?? ''));
