@@ -7,7 +7,7 @@ import { formatList, quoteIfUnusual } from '../../values/sentence.ts';
 import { formatTable } from '../../values/table.ts';
 import { clusterResource, describeNamespace, userResource, type Invocation, type Command } from '../command.ts';
 import { chooseLogin } from '../connect/choose-login.ts';
-import { podEnvSnippet, goSnippet, nodeSnippet, shellSnippet } from '../connect/snippets.ts';
+import { podEnvSnippet, goSnippet, nodeSnippet, pythonSnippet, shellSnippet } from '../connect/snippets.ts';
 import {
   addressRemarks,
   credentialSourcesOf,
@@ -35,7 +35,7 @@ export const connectCommand: Command = {
   options: {
     user: { type: 'string', does: 'root, an EtcdUser, or a user of auth.users. Default: its first user' },
     address: { type: 'string', does: 'another URL of the cluster, such as https://localhost:2379' },
-    only: { type: 'string', does: 'print a snippet, and no other text: etcdctl, env, go or node' },
+    only: { type: 'string', does: 'print a snippet, and no other text: etcdctl, env, go, node or python' },
   },
   async run(call) {
     const only = stringOption(call, 'only');
@@ -65,6 +65,7 @@ const snippetFormats = [
   { name: 'env', is: 'The variables and the volume for a Pod. There, etcdctl needs no options', lines: podEnvSnippet },
   { name: 'go', is: 'A Go function that reads these variables', lines: goSnippet },
   { name: 'node', is: 'The same for Node, with the package etcd3', lines: nodeSnippet },
+  { name: 'python', is: 'The same for Python, with the package etcd3', lines: pythonSnippet },
 ] as const;
 
 const renewalRemark =

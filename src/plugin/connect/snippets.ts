@@ -1,5 +1,5 @@
-// Connection snippets for a shell, a Pod, Go and Node. Pure. The shell and the Pod set the variables of etcdctl, and
-// the programs read only these. So names stand in two snippets only, each with its own quotes, and no snippet has a
+// Connection snippets for a shell, a Pod, Go, Node and Python. Pure. The shell and the Pod set the variables of etcdctl,
+// and the programs read only these. So names stand in two snippets only, each with its own quotes, and no snippet has a
 // password or a key.
 import type { V1EnvVar } from '@kubernetes/client-node';
 import { shellQuote } from '../../values/shell-word.ts';
@@ -97,11 +97,13 @@ export function podEnvSnippet(info: ConnectionInfo): readonly string[] {
 
 export const goSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => [
   'import (',
+  ...linesIf(tls !== undefined, '\t"context"', '\t"net"'),
   '\t"os"',
   '\t"strings"',
   '',
   ...linesIf(tls !== undefined, '\t"go.etcd.io/etcd/client/pkg/v3/transport"'),
   '\tclientv3 "go.etcd.io/etcd/client/v3"',
+  ...linesIf(tls !== undefined, '\t"google.golang.org/grpc"', '\t"google.golang.org/grpc/credentials"'),
   ')',
   '',
   'func connect() (*clientv3.Client, error) {',
@@ -121,15 +123,39 @@ export const goSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => 
     '\tif config.TLS, err = files.ClientConfig(); err != nil {',
     '\t\treturn nil, err',
     '\t}',
+    '\tconfig.DialOptions = []grpc.DialOption{grpc.WithTransportCredentials(reloadingTLS{credentials.NewTLS(config.TLS), files})}',
   ),
   '\treturn clientv3.New(config)',
+  '}',
+  ...linesIf(tls !== undefined, '', ...goReloadingTLS),
+];
+
+/** Wraps the handshake of gRPC. A `tls.Config` can get new CAs only by turning Go's own verification off. */
+const goReloadingTLS = [
+  '// reloadingTLS reads the files for each connection. config.TLS alone would keep its first CA.',
+  'type reloadingTLS struct {',
+  '\tcredentials.TransportCredentials',
+  '\tfiles transport.TLSInfo',
+  '}',
+  '',
+  'func (r reloadingTLS) ClientHandshake(ctx context.Context, host string, conn net.Conn) (net.Conn, credentials.AuthInfo, error) {',
+  '\tconfig, err := r.files.ClientConfig()',
+  '\tif err != nil {',
+  '\t\treturn nil, nil, err',
+  '\t}',
+  '\treturn credentials.NewTLS(config).ClientHandshake(ctx, host, conn)',
   '}',
 ];
 
 export const nodeSnippet = ({ tls, login }: Pick<ConnectionInfo, 'tls' | 'login'>): readonly string[] => [
-  ...linesIf(tls !== undefined, "import { readFileSync } from 'node:fs';"),
+  ...linesIf(
+    tls !== undefined,
+    "import { readFileSync } from 'node:fs';",
+    "import { Channel, ChannelCredentials } from '@grpc/grpc-js';",
+  ),
   `import { ${login === undefined ? 'Etcd3' : 'Etcd3, LeaseClient, WatchClient'} } from 'etcd3';`,
   '',
+  ...(tls === undefined ? [] : nodeCredentials(tls.hasCertificate)),
   'const client = new Etcd3({',
   "  hosts: process.env.ETCDCTL_ENDPOINTS.split(','),",
   ...linesIf(
@@ -140,16 +166,16 @@ export const nodeSnippet = ({ tls, login }: Pick<ConnectionInfo, 'tls' | 'login'
   ),
   ...linesIf(
     tls !== undefined,
-    '  credentials: {',
-    '    rootCertificate: readFileSync(process.env.ETCDCTL_CACERT),',
-    ...linesIf(
-      tls?.hasCertificate === true,
-      '    certChain: readFileSync(process.env.ETCDCTL_CERT),',
-      '    privateKey: readFileSync(process.env.ETCDCTL_KEY),',
-    ),
-    '  },',
+    '  // etcd3 opens new channels after a lost connection. With its option `credentials`, they would get the first files.',
+    '  grpcOptions: { channelFactoryOverride: (host, _, options) => new Channel(host, currentCredentials(), options) },',
   ),
   '});',
+  ...linesIf(
+    tls !== undefined && login !== undefined,
+    '',
+    '// The login has a channel of its own, for which etcd3 1.1.2 ignores grpcOptions.',
+    "Object.defineProperty(client.pool.authenticator, 'credentials', { get: currentCredentials });",
+  ),
   ...linesIf(
     login !== undefined,
     '',
@@ -162,4 +188,50 @@ export const nodeSnippet = ({ tls, login }: Pick<ConnectionInfo, 'tls' | 'login'
     '  };',
     '}',
   ),
+];
+
+/** The file watcher of grpc-js is no alternative: it is experimental, and its timer keeps the process alive. */
+const nodeCredentials = (hasCertificate: boolean): readonly string[] => [
+  '// Reads the files again. While they are the same, so is the result, and all channels share one connection.',
+  'let latest;',
+  'function currentCredentials() {',
+  `  const names = ['ETCDCTL_CACERT'${hasCertificate ? ", 'ETCDCTL_KEY', 'ETCDCTL_CERT'" : ''}];`,
+  '  const files = names.map((name) => readFileSync(process.env[name]));',
+  '  const text = files.join();',
+  '  if (latest?.text !== text) latest = { text, credentials: ChannelCredentials.createSsl(...files) };',
+  '  return latest.credentials;',
+  '}',
+  '',
+];
+
+/**
+ * For the package etcd3, which speaks gRPC. etcd3gw would read its files for each connection, but it uses the JSON
+ * gateway, which refuses each certificate that names a user once authentication is on.
+ */
+export const pythonSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => [
+  'import os',
+  'from urllib.parse import urlsplit',
+  '',
+  'import etcd3',
+  '',
+  '',
+  '# Use it as `with connect() as client:`, and call it again after an error.',
+  '# A client of etcd3 reads its files and logs in only once, and its watches end with the connection.',
+  'def connect():',
+  '    host, _, port = urlsplit(os.environ["ETCDCTL_ENDPOINTS"].split(",")[0]).netloc.rpartition(":")',
+  '    return etcd3.client(',
+  '        host=host,',
+  '        port=port,',
+  ...linesIf(tls !== undefined, '        ca_cert=os.environ["ETCDCTL_CACERT"],'),
+  ...linesIf(
+    tls?.hasCertificate === true,
+    '        cert_cert=os.environ["ETCDCTL_CERT"],',
+    '        cert_key=os.environ["ETCDCTL_KEY"],',
+  ),
+  ...linesIf(
+    login !== undefined,
+    '        user=os.environ["ETCDCTL_USER"],',
+    '        password=os.environ["ETCDCTL_PASSWORD"],',
+  ),
+  '    )',
 ];

@@ -17,7 +17,7 @@ const maxRestarts = 30;
 const hasDemoted = (log: string) => debianPatroni.disruption?.test(log);
 
 // connect.test.ts has kube-apiserver.
-test.concurrent.each(realApplications.filter(({ name }) => ['Vault', 'Traefik', 'etcd3 for Node'].includes(name)))(
+test.concurrent.each(realApplications.filter(({ name }) => ['Vault', 'Traefik'].includes(name)))(
   '$name fails after a CA rotation, until it is restarted',
   async (spec) => {
     await using member = await SingleMemberSite.of(spec.guide);
@@ -30,6 +30,21 @@ test.concurrent.each(realApplications.filter(({ name }) => ['Vault', 'Traefik', 
     await expect(until('it to work', async () => ({ is: await application.use() }), 20)).rejects.toThrow();
     await application.restart();
     await waitUntilWorking(application, 'after its restart');
+  },
+  withinMs,
+);
+
+test.concurrent.each(realApplications.filter(({ name }) => name === 'etcd3 for Node'))(
+  '$name works after a CA rotation without a restart',
+  async (spec) => {
+    await using member = await SingleMemberSite.of(spec.guide);
+    await using application = await spec.start(member, secretOf(spec.user));
+    await waitUntilWorking(application, 'at first');
+    await member.trustNextCA();
+    await member.switchToNextCA();
+    await application.refreshMounts();
+    await member.dropFormerCA();
+    await expect(waitUntilWorking(application, 'without the first CA')).resolves.toBeUndefined();
   },
   withinMs,
 );

@@ -1,5 +1,5 @@
 /**
- * The guides of docs/connect.md with a real etcd and a real kube-apiserver, while a certificate and a CA are replaced.
+ * The guides of docs/integrations.md with a real etcd and a real kube-apiserver, while a certificate and a CA are replaced.
  * The scenario `connect` has the same guides with the Secrets of the operator.
  *
  * @level full

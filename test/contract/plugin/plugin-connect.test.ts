@@ -1,12 +1,15 @@
 /**
  * What `kubectl etcdc connect` prints really works: each form writes a key to a real etcd and survives its restart,
- * with Secrets from a real kube-apiserver.
+ * with Secrets from a real kube-apiserver. The programs also outlive their first certificate and their first CA.
  *
  * @level full
  * @builds kubernetes, etcd-3.6, writer
+ * @needs root, apt, go
  * @once
  */
 import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { globSync } from 'node:fs';
 import { cp, mkdtemp, readdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -14,6 +17,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { V1PodSpec } from '@kubernetes/client-node';
 import { parse } from 'yaml';
 import { catalog } from '../../../tools/build/catalog.mjs';
+import { debianTree } from '../../../tools/build/debian.ts';
 import { pinnedPackages } from '../../../tools/build/pinned-packages.ts';
 import { withoutIPAsSNI } from '../../support/connect/applications/etcd3.ts';
 import { until } from '../../support/e2e/wait.ts';
@@ -61,8 +65,8 @@ const cases: Readonly<Record<string, Case>> = {
 /** By the name of the Secret. */
 type Secrets = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-async function secretsOf(etcd: PlainEtcd, { transport, login }: Case): Promise<Secrets> {
-  const files = await etcd.filesOf(login === 'Certificate' ? plain.user : 'client');
+async function secretsOf(etcd: PlainEtcd, { transport, login }: Case, endsAt?: number): Promise<Secrets> {
+  const files = await etcd.filesOf(login === 'Certificate' ? plain.user : 'client', endsAt);
   const password = login === 'Password' ? { password: plain.password } : {};
   const own = transport === 'https' ? { 'ca.crt': files['ca.crt'] } : files;
   return {
@@ -103,7 +107,7 @@ const goMain = `
 func main() {
 	client, err := connect()
 	if err == nil {
-		_, err = client.Put(context.Background(), "/app/go", "1")
+		_, err = client.Put(client.Ctx(), "/app/go", "1")
 	}
 	if err != nil {
 		panic(err)
@@ -117,7 +121,7 @@ func main() {
 	if err != nil {
 		panic(err)
 	}
-	for answer := range client.Watch(context.Background(), "/app/step") {
+	for answer := range client.Watch(client.Ctx(), "/app/step") {
 		for _, event := range answer.Events {
 			println(string(event.Kv.Value))
 		}
@@ -132,6 +136,31 @@ const nodePrograms = {
     const lease = client.lease(30).on('keepaliveSucceeded', () => console.log(fs.readFileSync('step', 'utf8')));
     await lease.put('/app/with-lease').value('1');`,
 };
+
+/** As the comment of the snippet says, it connects again after an error. It begins with what it has missed. */
+const pythonWatch = `
+import time
+while True:
+    try:
+        with connect() as client:
+            for event in client.watch('/app/step', start_revision=1)[0]:
+                print(event.value.decode(), flush=True)
+    except Exception:
+        time.sleep(0.1)`;
+
+/** The command that runs this program with Debian's package etcd3. Each dependency is unpacked, or on the machine. */
+async function pythonCommand(program: string): Promise<readonly [string, ...string[]]> {
+  const root = await debianTree(['python3-etcd3']);
+  const env = [
+    `PATH=/usr/bin:${root}/usr/bin`,
+    `LD_LIBRARY_PATH=${globSync(`${root}/usr/lib/*-linux-gnu`).join(':')}`,
+    `PYTHONPATH=${root}/usr/lib/python3/dist-packages`,
+  ];
+  return ['/usr/bin/env', ...env, 'python3', '-c', program];
+}
+
+/** Long enough for all programs to start on a busy machine. */
+const firstCertificateMs = 30_000;
 
 /** Starts programs that do not end by themselves, and collects what each prints. */
 function startAll(commands: Readonly<Record<string, readonly string[]>>, env: NodeJS.ProcessEnv, folder: string) {
@@ -153,7 +182,7 @@ const asTheWriter = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwarf=false'
 
 async function built(form: string, folder: string, main = goMain): Promise<string> {
   for (const file of ['go.mod', 'go.sum']) await cp(join(catalog.writer.folder, file), join(folder, file));
-  await writeFile(join(folder, 'main.go'), `package main\n\nimport "context"\n${form}${main}\n`);
+  await writeFile(join(folder, 'main.go'), `package main\n\n${form}${main}\n`);
   const env = { ...process.env, CGO_ENABLED: '0' };
   await promisify(execFile)('go', ['build', ...asTheWriter, '-o', 'app', '.'], { cwd: folder, env });
   return join(folder, 'app');
@@ -198,7 +227,7 @@ describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `cas
       expect(await readdir(folder)).toEqual([]);
     }, 60_000);
 
-    test('in the environment, etcdctl, Node and Go write', async () => {
+    test('in the environment, etcdctl, Node, Go and Python write', async () => {
       const folder = await mkdtemp(join(etcd.folder, 'pod-'));
       const env = await environmentOf(await printed('--only=env'), secrets, folder);
       const run = (program: string, ...args: readonly string[]) =>
@@ -208,30 +237,33 @@ describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `cas
       await writeFile(join(folder, 'app.mjs'), script);
       expect(await run(process.execPath, withoutIPAsSNI, 'app.mjs')).toBe('');
       expect(await run(await built(await printed('--only=go'), folder))).toBe('');
-      expect((await run(etcd.etcdctlPath, 'get', '/app/g', '/app/o', '--keys-only')).split(/\n+/)).toEqual([
+      const python = `${await printed('--only=python')}with connect() as client: client.put('/app/python', '1')`;
+      expect(await run(...(await pythonCommand(python)))).toBe('');
+      expect((await run(etcd.etcdctlPath, 'get', '/app/g', '/app/q', '--keys-only')).split(/\n+/)).toEqual([
         '/app/go',
         '/app/node',
+        '/app/python',
       ]);
     }, 600_000);
 
-    test('watches, reads and leases continue after the member has restarted', async () => {
-      const folder = await mkdtemp(join(etcd.folder, 'pod-'));
-      const env = await environmentOf(await printed('--only=env'), secrets, folder);
+    /** The commands of the programs in Go, Node and Python, which run in this folder. */
+    async function programsIn(folder: string): Promise<Record<string, readonly string[]>> {
       await symlink(await pinnedPackages('etcd3'), join(folder, 'node_modules'));
       const node = await printed('--only=node');
-      const commands: Record<string, readonly string[]> = {
-        etcdctl: [etcd.etcdctlPath, 'watch', '/app/step'],
+      const evaluate = [process.execPath, withoutIPAsSNI, '--input-type=module', '--eval'];
+      return {
         Go: [await built(await printed('--only=go'), folder, goWatch)],
+        Python: await pythonCommand(`${await printed('--only=python')}${pythonWatch}`),
+        ...Object.fromEntries(
+          Object.entries(nodePrograms).map(([name, code]) => [`Node: ${name}`, [...evaluate, `${node}${code}`]]),
+        ),
       };
-      for (const [name, code] of Object.entries(nodePrograms))
-        commands[`Node: ${name}`] = [
-          process.execPath,
-          withoutIPAsSNI,
-          '--input-type=module',
-          '--eval',
-          `${node}${code}`,
-        ];
-      using programs = startAll(commands, env, folder);
+    }
+
+    /** Starts the programs, and waits until each has got a value from etcd. */
+    async function follow(commands: Record<string, readonly string[]>, env: NodeJS.ProcessEnv, folder: string) {
+      using stack = new DisposableStack();
+      const programs = stack.use(startAll(commands, env, folder));
       const write = async (value: string) => {
         await writeFile(join(folder, 'step'), value);
         await collectOutput(startProcess(etcd.etcdctlPath, ['put', '/app/step', value], env));
@@ -240,10 +272,41 @@ describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `cas
         const seen = programs.lacking(value).join();
         return Promise.resolve(seen === '' ? { is: true } : { seen });
       };
-      await until('all programs to start', () => write('step-1').then(() => allHave('step-1')), 90);
-      await etcd.restart();
-      await write('step-2');
-      await expect(until('all programs to continue', () => allHave('step-2'), 60)).resolves.toBe(true);
+      const first = randomUUID();
+      await until('all programs to start', () => write(first).then(() => allHave(first)), 90);
+      return Object.assign(stack.move(), {
+        async continueAfterRestart(when: string) {
+          await etcd.restart();
+          const value = randomUUID();
+          await write(value);
+          return until(`all programs to continue ${when}`, () => allHave(value), 60);
+        },
+      });
+    }
+
+    test('watches, reads and leases continue after the member has restarted', async () => {
+      const folder = await mkdtemp(join(etcd.folder, 'pod-'));
+      const env = await environmentOf(await printed('--only=env'), secrets, folder);
+      const commands = { ...(await programsIn(folder)), etcdctl: [etcd.etcdctlPath, 'watch', '/app/step'] };
+      using programs = await follow(commands, env, folder);
+      await expect(programs.continueAfterRestart('with the same files')).resolves.toBe(true);
     }, 600_000);
+
+    // The EtcdUsers have each variant of the snippets with TLS. This test is the last, because it replaces the CA.
+    if (each.login !== undefined)
+      test('programs continue after their first certificate has expired, and with a new CA', async () => {
+        const folder = await mkdtemp(join(etcd.folder, 'pod-'));
+        const [commands, pod] = [await programsIn(folder), await printed('--only=env')];
+        const mount = async (endsAt?: number) => environmentOf(pod, await secretsOf(etcd, each, endsAt), folder);
+        const endsAt = Date.now() + (each.transport === withCertificates ? firstCertificateMs : 0);
+        using programs = await follow(commands, await mount(endsAt), folder);
+        await mount();
+        const hasExpired = () => Promise.resolve(Date.now() > endsAt + 1000 ? { is: true } : { seen: 'it is valid' });
+        await until('the first certificate to expire', hasExpired, 60);
+        await expect(programs.continueAfterRestart('with a new certificate')).resolves.toBe(true);
+        await etcd.replaceCA();
+        await mount();
+        await expect(programs.continueAfterRestart('with a new CA')).resolves.toBe(true);
+      }, 600_000);
   },
 );

@@ -1,4 +1,4 @@
-// The guides of docs/connect.md, each with what stands in for its software.
+// The guides of docs/integrations.md, each with what stands in for its software.
 import { parse } from 'yaml';
 import { startApisix } from './apisix.ts';
 import { karmadaContainer, kcpContainer, plainContainer, vclusterContainer } from './containers.ts';
@@ -7,7 +7,7 @@ import { kamajiContainer } from './kamaji.ts';
 import { applicationSampleOf } from './page.ts';
 import { etcdctl, fileAt, type Application, type Site } from './site.ts';
 
-/** A section of docs/connect.md under test: its title, and how to start its software or a stand-in for it. */
+/** A section of docs/integrations.md under test: its title, and how to start its software or a stand-in for it. */
 export interface Guide {
   /** Its heading. */
   readonly title: string;
@@ -23,7 +23,7 @@ const controlPlaneGuide = (title: string, container: (site: Site) => Container |
   start: async (site) => startControlPlane(site, await container(site)),
 });
 
-/** The tested guides of docs/connect.md, each with a way to start its software or a stand-in for it. */
+/** The tested guides of docs/integrations.md, each with a way to start its software or a stand-in for it. */
 export const guides: readonly Guide[] = [
   controlPlaneGuide('kube-apiserver', plainContainer),
   controlPlaneGuide('Kamaji', kamajiContainer),

@@ -1,4 +1,4 @@
-// The samples of docs/connect.md. Tests take them from there, so a wrong sample fails a test.
+// The samples of docs/integrations.md. Tests take them from there, so a wrong sample fails a test.
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { tokensOf } from '../documents/commands.ts';
@@ -31,11 +31,11 @@ export interface ClusterSample {
   };
 }
 
-/** The YAML, HCL and JavaScript code blocks of docs/connect.md between this heading and the next one. */
+/** The YAML, HCL and JavaScript code blocks of docs/integrations.md between this heading and the next one. */
 export function blocksUnder(heading: string): readonly string[] {
-  const tokens = tokensOf('docs/connect.md');
+  const tokens = tokensOf('docs/integrations.md');
   const start = tokens.findIndex((token) => token.type === 'heading' && token['text'] === heading);
-  if (start < 0) throw new Error(`docs/connect.md has no heading ${heading}`);
+  if (start < 0) throw new Error(`docs/integrations.md has no heading ${heading}`);
   const end = tokens.findIndex(({ type }, at) => type === 'heading' && at > start);
   return tokens
     .slice(start, end < 0 ? undefined : end)

@@ -21,8 +21,8 @@ export interface PlainEtcd extends AsyncDisposable {
   readonly url: string;
   readonly folder: string;
   readonly etcdctlPath: string;
-  /** As the keys of a Secret. */
-  filesOf(commonName: string): Promise<Readonly<Record<'ca.crt' | 'tls.crt' | 'tls.key', string>>>;
+  /** As the keys of a Secret. Without `endsAt`, the certificate outlasts the test. */
+  filesOf(commonName: string, endsAt?: number): Promise<Readonly<Record<'ca.crt' | 'tls.crt' | 'tls.key', string>>>;
   /** Shows a certificate with this name. */
   as(commonName: string, login?: { readonly user: string; readonly password: string }): Promise<Etcdctl>;
   /** Each with its password, and with its prefix. Then turns authentication on. */
@@ -31,6 +31,8 @@ export interface PlainEtcd extends AsyncDisposable {
   ): Promise<void>;
   /** Stops it as a kubelet does, and starts it on the same data. */
   restart(): Promise<void>;
+  /** From its next start on, it knows only a new CA. `filesOf` uses that CA at once. */
+  replaceCA(): Promise<void>;
 }
 
 /** The password of root in the test etcd that runs without the operator. */
@@ -41,11 +43,12 @@ export async function startPlainEtcd(minor: Minor, transport: Transport): Promis
   const build = `etcd-${minor}` as const;
   const program = await ensureBinaries([build], () => undefined);
   const folder = await mkdtemp(join(tmpdir(), 'plain-etcd-'));
-  const { filesOf, pathsOf } = await certificatesIn(folder);
+  const { filesOf, pathsOf, replaceCA } = await certificatesIn(folder);
   const [port = 0, peerPort = 0] = await freePorts(2);
   const url = `${transport === 'http' ? 'http' : 'https'}://localhost:${String(port)}`;
-  const flags = flagsOf({ folder, url, peerPort, transport, files: await pathsOf('member') });
-  let stop = launch(program(build, 'etcd'), flags);
+  const start = async () =>
+    launch(program(build, 'etcd'), flagsOf({ folder, url, peerPort, transport, files: await pathsOf('member') }));
+  let stop = await start();
   const etcdctlPath = program(build, 'etcdctl');
   const as: PlainEtcd['as'] = async (commonName, login) => {
     const { ca, certificate, key } = await pathsOf(commonName);
@@ -64,10 +67,11 @@ export async function startPlainEtcd(minor: Minor, transport: Transport): Promis
     etcdctlPath,
     filesOf,
     as,
+    replaceCA,
     addUsers: (users) => addUsers(root, users),
     async restart() {
       await stop('SIGTERM');
-      stop = launch(program(build, 'etcd'), flags);
+      stop = await start();
       await untilWritable(await as('root', { user: 'root', password: rootPassword }));
     },
     async [Symbol.asyncDispose]() {
@@ -100,14 +104,17 @@ type CertificatePaths = Readonly<Record<'ca' | 'certificate' | 'key', string>>;
 
 /**
  * Creates a test CA. Returns functions that issue a certificate for a common name, as PEM texts or as files in
- * `folder`.
+ * `folder`, and one that replaces the CA.
  */
 async function certificatesIn(folder: string) {
   const lifetime = { startsAt: Date.now() - 3_600_000, endsAt: Date.now() + 3_600_000 };
-  const authority = await issueAuthority('clients CA', lifetime);
-  const filesOf = async (commonName: string) => {
+  let authority = await issueAuthority('clients CA', lifetime);
+  const replaceCA = async () => {
+    authority = await issueAuthority('next clients CA', lifetime);
+  };
+  const filesOf = async (commonName: string, endsAt = lifetime.endsAt) => {
     const names = commonName === 'member' ? ['localhost', '127.0.0.1'] : [];
-    const { certificate, key } = await issueLeaf(authority, { commonName, names, ...lifetime });
+    const { certificate, key } = await issueLeaf(authority, { commonName, names, ...lifetime, endsAt });
     return { 'ca.crt': authority.certificate, 'tls.crt': certificate, 'tls.key': key };
   };
   const pathsOf = async (commonName: string): Promise<CertificatePaths> => {
@@ -115,7 +122,7 @@ async function certificatesIn(folder: string) {
     for (const [name, text] of Object.entries(await filesOf(commonName))) await writeFile(join(own, name), text);
     return { ca: join(own, 'ca.crt'), certificate: join(own, 'tls.crt'), key: join(own, 'tls.key') };
   };
-  return { filesOf, pathsOf };
+  return { filesOf, pathsOf, replaceCA };
 }
 
 /** The folder, client URL, peer port and TLS files that a single test member of etcd starts with. */

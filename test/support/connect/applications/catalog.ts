@@ -1,4 +1,4 @@
-// The real applications that tests take through maintenance, and what their guides in docs/connect.md say of each.
+// The real applications that tests take through maintenance, and what their guides in docs/integrations.md say of each.
 import { parse } from 'yaml';
 import { plainContainer } from '../containers.ts';
 import { startControlPlane } from '../control-plane.ts';
@@ -32,7 +32,7 @@ export interface RealApplication {
 }
 
 /**
- * Reads an application's EtcdUser sample from its section of docs/connect.md, and returns it with the section's title.
+ * Reads an application's EtcdUser sample from its section of docs/integrations.md, and returns it with the section's title.
  */
 function applicationFromGuide(guide: string) {
   const user: UserSample = parse(blocksUnder(guide)[0] ?? '');
@@ -57,7 +57,7 @@ const otherPatroni: RealApplication = {
 /** The test application for the Node.js client library etcd3. */
 const etcd3: RealApplication = {
   ...applicationFromGuide('etcd3 for Node'),
-  readsOnce: ['ca.crt', 'tls.crt'],
+  readsOnce: [],
   disruption: /Watcher canceled.*/,
   start: startEtcd3,
 };

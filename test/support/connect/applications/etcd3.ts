@@ -1,5 +1,6 @@
 // A Node program with the package etcd3: the client that `connect` prints, and the watch of the guide.
 import { randomUUID } from 'node:crypto';
+import { createRequire } from 'node:module';
 import { nodeSnippet } from '../../../../src/plugin/connect/snippets.ts';
 import { freePorts } from '../../environments/local-etcd.ts';
 import { applicationSampleOf } from '../page.ts';
@@ -28,9 +29,10 @@ export async function startEtcd3(site: Site, secret: string): Promise<LoggingApp
   const [port = 0] = await freePorts(1);
   const { username = '', password } = await site.secret(secret);
   const login = password === undefined ? {} : { login: { user: username, password: { secret, key: 'password' } } };
+  const { resolve } = createRequire((await installApplications()).nodeModules);
   const client = nodeSnippet({ tls: { secret, hasCertificate: true }, ...login })
     .join('\n')
-    .replace("'etcd3'", JSON.stringify((await installApplications()).etcd3));
+    .replaceAll(/(?<= from )'(.*)'/g, (_, name: string) => JSON.stringify(resolve(name)));
   const program = await startProgram(site, {
     secret,
     command: [process.execPath, withoutIPAsSNI, 'app.mjs'],

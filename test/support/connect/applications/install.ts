@@ -14,6 +14,6 @@ export async function installApplications(report: Report = () => undefined) {
     traefik: join(traefik, 'traefik'),
     // On a machine with pyOpenSSL, python3-etcd needs idna without depending on it.
     patroniRoot: await debianTree(['patroni', 'python3-etcd', 'python3-idna', 'postgresql']),
-    etcd3: join(await pinnedPackages('etcd3'), 'etcd3/lib/index.js'),
+    nodeModules: await pinnedPackages('etcd3'),
   };
 }
