@@ -53,8 +53,8 @@ const enableAuthentication = `kubectl patch etcdclusters.etcdoperator.dev etcd -
 const applyProductionAsShop = `sed 's/ame: production/ame: shop/' manifests/samples/production.yaml | kubectl apply -f -`;
 
 describe('the commands of', () => {
-  // A scenario runs the commands of the quickstart.
-  const others = pages.filter((page) => page !== 'docs/quickstart.md');
+  // The scenarios `quickstart` and `guide-connect` run the commands of these two.
+  const others = pages.filter((page) => page !== 'docs/quickstart.md' && page !== 'docs/connect.md');
   test.each(others.filter((page) => blocksOf(page).some((block) => ofApi(block).length > 0)))('%s', async (page) => {
     const namespace = page.toLowerCase().replaceAll(/[^a-z]+/g, '-');
     await env.api.create('/api/v1/namespaces', { metadata: { name: namespace } });
@@ -130,14 +130,21 @@ describe('Kubernetes accepts the YAML in', () => {
     .map(({ page, text }) => ({
       page,
       text,
-      objects: parseAllDocuments(text).flatMap((one) => objectsFrom(one.toJS())),
+      documents: parseAllDocuments(text)
+        .map((one) => objectsFrom(one.toJS()))
+        .filter((objects) => objects.length > 0),
     }))
-    .filter(({ objects }) => objects.length > 0);
+    .filter(({ documents }) => documents.length > 0);
 
-  test.each(examples)('$page: $text', async ({ objects }) => {
+  test.each(examples)('$page: $text', async ({ documents }) => {
     const create = (object: Example) =>
-      env.api.create(`${served[object.kind ?? ''] ?? ''}?dryRun=All&${strictValidation}`, object);
-    const answers = await Promise.all(objects.map(create));
-    expect(answers.map(({ message }) => message)).toContain('');
+      env.api.create(`${served[object.kind ?? ''] ?? ''}?dryRun=All&${strictValidation}`, {
+        ...object,
+        metadata: { ...object.metadata, namespace: 'default' },
+      });
+    for (const objects of documents) {
+      const answers = await Promise.all(objects.map(create));
+      expect(answers.map(({ message }) => message)).toContain('');
+    }
   });
 });
