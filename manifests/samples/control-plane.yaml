@@ -1,4 +1,4 @@
-# The etcd of a Kubernetes control plane with about 50 nodes. docs/connect.md connects the control plane.
+# The etcd of a Kubernetes control plane with about 50 nodes. docs/integrations.md connects the control plane.
 # The figures of etcd are from https://etcd.io/docs/v3.6/op-guide/hardware/, for its "small cluster".
 apiVersion: etcdoperator.dev/v1alpha1
 kind: EtcdCluster

@@ -1,4 +1,4 @@
-# The etcd of Milvus, for its metadata. docs/connect.md connects Milvus. Compared with these sources, not run with Milvus:
+# The etcd of Milvus, for its metadata. docs/integrations.md connects Milvus. Compared with these sources, not run with Milvus:
 # [1] https://github.com/milvus-io/milvus/blob/03a359945331b6e91655016d822a5b302d792b39/deployments/docker/standalone/docker-compose.yml
 # [2] https://github.com/milvus-io/milvus-docs/blob/51b1ada9db1a8a7b44d9c522dbdeb1713fd56799/site/en/getstarted/run-milvus-k8s/prerequisite-helm.md
 # [3] https://etcd.io/docs/v3.6/op-guide/hardware/

@@ -12,6 +12,7 @@ import { claimDeleted } from './membership/pvc-deleted.ts';
 import { coldStart } from './lifecycle/cold-start.ts';
 import { namespaceRestore } from './recovery/namespace-restore.ts';
 import { snapshotsComeBack } from './backups/recreated-snapshot-objects.ts';
+import { connectGuide, connectGuideAlone } from './clients/connect-guide.ts';
 import { connect } from './clients/connection-guides.ts';
 import { bootCheck } from './integrity/corruption-at-start.ts';
 import { corrupt } from './integrity/corrupt-members.ts';
@@ -197,6 +198,8 @@ export const scenarios: readonly Scenario[] = [
   passwords,
   upgradeWithUsers,
   connect,
+  connectGuide,
+  connectGuideAlone,
   retention,
   ...scale,
   changeOfThree,

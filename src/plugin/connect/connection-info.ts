@@ -247,5 +247,5 @@ const noCredentialsMessage = (
   ...offer,
   asked === 'root'
     ? 'root gets a password from spec.auth.rootPasswordSecret, and a certificate with spec.tls.client.'
-    : 'For an application, create an EtcdUser, and give this command its name. manifests/samples/user.yaml has one.',
+    : 'For an application, create an EtcdUser, and give this command its name. docs/connect.md has the manifest.',
 ];

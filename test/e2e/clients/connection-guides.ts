@@ -1,4 +1,4 @@
-// The guides of docs/connect.md with their own samples, and with the Secrets as the operator writes them.
+// The guides of docs/integrations.md with their own samples, and with the Secrets as the operator writes them.
 // A new CA takes the operator twenty minutes, so test/contract/etcd/connect.test.ts has that.
 import { etcdUsers } from '../../../src/crd/kinds.ts';
 import { tlsNames } from '../../../src/crd/tls-names.ts';

@@ -1,4 +1,4 @@
-// Patroni, Vault, Traefik, etcd3 for Node and a kube-apiserver, set up as docs/connect.md says, while their cluster of
+// Patroni, Vault, Traefik, etcd3 for Node and a kube-apiserver, set up as docs/integrations.md says, while their cluster of
 // three members changes.
 import { tlsNames } from '../../../src/crd/tls-names.ts';
 import { domain } from '../../../tools/cluster/layout.ts';

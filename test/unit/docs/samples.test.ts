@@ -50,6 +50,16 @@ test.each([
   expect(shown).toContain(readFileSync(`manifests/samples/${sample}.yaml`, 'utf8'));
 });
 
+test('each cluster of the guide on connecting is the one before it, with more, and keeps the access of `client`', () => {
+  const specs = blocksOf('docs/connect.md')
+    .flatMap(({ language, text }) => (language === 'yaml' ? parseAllDocuments(text).map((one) => one.toJS()) : []))
+    .flatMap(({ kind, spec }) => (kind === 'EtcdCluster' ? [spec] : []));
+  const [first, second, third] = specs;
+  expect(specs).toHaveLength(3);
+  expect(second).toEqual({ ...first, auth: { enabled: true, users: [{ name: 'client', roles: ['root'] }] } });
+  expect(third).toMatchObject(second);
+});
+
 test('the GitOps page shows the example for Argo CD as it is, except for the application', () => {
   const objectsIn = (text: string): readonly Sample[] => parseAllDocuments(text).map((one) => one.toJS());
   const example = globSync('manifests/argo-cd/example/**/*.yaml').flatMap((file) =>

@@ -174,7 +174,7 @@ describe('docs/point-in-time-recovery.md shows the real screen', () => {
 });
 
 describe('a Kubernetes namespace', () => {
-  const page = 'docs/connect.md';
+  const page = 'docs/integrations.md';
   const names = ['configmaps/web/settings', 'deployments/web/shop'].map((name) => `/registry/${name}`);
   const { added: _, ...counts } = noKeys;
   const kubernetesNamespace = { revision: 1997, creationTime: '2025-11-03T08:00:00Z' };
