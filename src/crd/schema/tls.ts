@@ -182,13 +182,19 @@ export const tlsSchema = object(
   },
 );
 
-/** Refuses an issuer whose Secret the operator would overwrite. At the root, because only that has the cluster's name. */
+/**
+ * Refuses an issuer whose Secret the operator would overwrite. At the root, because only that has the cluster's name. It
+ * compares the endings of names: for a concatenation in a loop, or an optional text, the API server estimates too high a cost.
+ */
 export const issuerSecretRules: readonly CELRule[] = ['client', 'peer'].map((side) => {
-  const name = `spec.?tls.?${side}.?issuer.?secretName.orValue('')`;
-  const isFixed = `${JSON.stringify(ownSecretNames('')).replaceAll('"', "'")}.exists(s, n == self.metadata.name + s)`;
-  const isOfUser = `self.spec.?auth.?users.orValue([]).exists(u, u.?certificate.orValue(false) && n == self.metadata.name + '${tlsNames('').user('')}' + u.name)`;
+  const optional = `spec.?tls.?${side}.?issuer.?secretName.orValue('')`;
+  const secret = `self.spec.tls.${side}.issuer.secretName`;
+  const ending = `${secret}.substring(size(self.metadata.name))`;
+  const infix = tlsNames('').user('');
+  const isFixed = `${ending} in ${JSON.stringify(ownSecretNames('')).replaceAll('"', "'")}`;
+  const isOfUser = `has(self.spec.auth) && has(self.spec.auth.users) && ${ending}.startsWith('${infix}') && [${ending}.substring(${String(infix.length)})].all(user, self.spec.auth.users.exists(u, u.name == user && u.?certificate.orValue(false)))`;
   return {
-    rule: `[self.${name}].all(n, (oldSelf.hasValue() && oldSelf.value().${name} == n) || !(${isFixed} || ${isOfUser}))`,
+    rule: `[self.${optional}].all(n, (oldSelf.hasValue() && oldSelf.value().${optional} == n) || n == '' || !${secret}.startsWith(self.metadata.name) || !(${isFixed} || (${isOfUser})))`,
     message: messages.issuerSecret,
     fieldPath: `.spec.tls.${side}.issuer.secretName`,
     optionalOldSelf: true,
