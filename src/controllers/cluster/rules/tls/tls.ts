@@ -1,4 +1,5 @@
 // Waits because of TLS: a Secret is wrong, or members refuse the operator. Pure.
+import { tlsNames } from '../../../../crd/tls-names.ts';
 import { isQuotaRefusal } from '../../../../errors.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { clusterName } from '../../assess/identity.ts';
@@ -82,13 +83,17 @@ function stallOnIssuanceRefusal(o: Observed, unmet: UnmetNeeds = []): Held | und
   });
 }
 
-/** The command keeps the data: the Secret can have the key of a CA. A kubelet never follows that Secret again. */
+/** Only a deletion ends `immutable`, and a kubelet never follows that Secret again. */
 function stallOnImmutableSecret(o: Observed, secret: string, unmet: UnmetNeeds): Held {
-  const { namespace } = clusterName(o);
-  const replace = `kubectl -n ${namespace} get secret ${secret} -o yaml | grep -v '^immutable:' | kubectl replace --force -f -`;
+  const { namespace, name } = clusterName(o);
+  const { peer, server, peerAuthority, clientAuthority } = tlsNames(name);
+  // An operator that finds the Secret of a CA missing creates another CA.
+  const steps = [peerAuthority, clientAuthority].includes(secret)
+    ? `While no operator runs, write it again with its key: \`kubectl -n ${namespace} get secret ${secret} -o yaml | grep -v '^immutable:' | kubectl replace --force -f -\`.`
+    : `Then run ${kubectl(o, `delete secret ${secret}`)}, and restart the Pods that mount it${[peer, server].includes(secret) ? `: ${createOperationCommand(o, { type: 'Restart' })}` : ''}.`;
   return stalled('WrongSecret', `The operator cannot renew certificates: Secret ${secret} is immutable.`, {
-    next: 'Certificates stay valid until they expire. Pods that mount this Secret get a new one only after a restart.',
-    action: `Exempt the Secret from the policy that makes it immutable, and run \`${replace}\`. Then restart the members: ${createOperationCommand(o, { type: 'Restart' })}.`,
+    next: 'Certificates stay valid until they expire. The operator tries again at least every minute.',
+    action: `Exempt the Secret from the policy that makes it immutable. ${steps}`,
     lacks: unmet,
   });
 }

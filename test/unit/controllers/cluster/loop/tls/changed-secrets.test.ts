@@ -9,6 +9,7 @@ import { tlsSpec } from '../../../../../support/loop/certificates.ts';
 import { editSpec, listAll, uidsOf } from '../../../../../support/loop/lifecycle.ts';
 import { reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { at } from '../../../../../support/loop/loop.ts';
+import { createOperation } from '../../../../../support/loop/operations.ts';
 import { SecuredCluster } from '../../../../../support/loop/secured-cluster.ts';
 import { commandsIn, lintMessages } from '../../../../../support/wording.ts';
 import { exampleSpec } from '../../desired/example.ts';
@@ -78,11 +79,14 @@ test('the Secrets of an earlier cluster stall with the restart, also outside of 
   expect((await env.cluster()).status?.phase).toBe('Healthy');
 });
 
-test('an immutable Secret is named, with a command that keeps its data', async () => {
+test.each([
+  ['shop-server-tls', true],
+  ['shop-client-ca', false],
+])('the immutable Secret %s is named. The advice deletes it: %s', async (name, isDeleted) => {
   const cluster = await running();
   const { env } = cluster;
   const patch = { metadata: {}, immutable: true };
-  await env.others.patch(secretKind, { ...at, name: 'shop-server-tls' }, patch);
+  await env.others.patch(secretKind, { ...at, name }, patch);
   env.policy = ({ object, old }) => {
     if (old === undefined || !('immutable' in old)) return object;
     throw kubeRefusal(
@@ -91,12 +95,13 @@ test('an immutable Secret is named, with a command that keeps its data', async (
     );
   };
   await editSpec(env, { tls: { client: { extraNames: ['etcd.example.com'] } } });
+  if (!isDeleted) await createOperation(env, 'now', { type: 'RotateCertificates' });
   const plan = await stallOf(cluster);
   expect(plan).toMatchObject({
     reason: 'WrongSecret',
-    message: expect.stringContaining('shop-server-tls is immutable'),
+    message: expect.stringContaining(`${name} is immutable`),
   });
-  expect(plan?.action).not.toContain('delete');
+  expect(plan?.action?.includes('delete')).toBe(isDeleted);
 });
 
 test.each([
