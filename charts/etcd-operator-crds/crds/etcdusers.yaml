@@ -268,6 +268,26 @@ spec:
                   type: string
                   format: date-time
                   description: When the certificate in the Secret expires. The operator renews it before.
+                certificates:
+                  type: array
+                  maxItems: 4
+                  description: "The certificates of the Secret that still work, also replaced ones: a process that reads its files once uses the one of its start."
+                  x-kubernetes-list-type: atomic
+                  items:
+                    description: A certificate that the Secret has, or has had.
+                    type: object
+                    properties:
+                      issueTime:
+                        type: string
+                        format: date-time
+                        description: When the Secret got the certificate.
+                      expiryTime:
+                        type: string
+                        format: date-time
+                        description: Until when the certificate works.
+                    required:
+                      - issueTime
+                      - expiryTime
                 conditions:
                   type: array
                   maxItems: 16

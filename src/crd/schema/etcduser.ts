@@ -2,12 +2,14 @@
 // its CRD.
 import { Type, type Static } from '@sinclair/typebox';
 import type { KubeObject } from '../../kube/objects.ts';
+import { maxRememberedCertificates } from '../helpers/issued-certificates.ts';
 import { permissionSchema } from './auth.ts';
 import { messages } from './messages.ts';
 import { secretTemplateSchema } from './metadata.ts';
 import { maxClusterNameLength, patterns } from './patterns.ts';
 import { choice, integer, list, object, text, time, openEnum } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
+import { issuedCertificateFields } from './tls.ts';
 
 export type LoginMethod = 'Certificate' | 'Password';
 
@@ -88,6 +90,13 @@ const userStatusSchema = object(
     secret: Type.Optional(secretStatusSchema),
     certificateExpiryTime: Type.Optional(
       time('When the certificate in the Secret expires. The operator renews it before.'),
+    ),
+    certificates: Type.Optional(
+      list(
+        'The certificates of the Secret that still work, also replaced ones: a process that reads its files once uses the one of its start.',
+        object('A certificate that the Secret has, or has had.', issuedCertificateFields),
+        maxRememberedCertificates,
+      ),
     ),
     conditions: Type.Optional(list('Ready, Reconciling, Stalled.', conditionSchema, 16, ['type'])),
   },
