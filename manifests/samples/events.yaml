@@ -27,7 +27,7 @@ spec:
           - access: ReadWrite
             prefix: /registry/
     users:
-      # The name in the certificate of its EtcdUser.
+      # spec.name of its EtcdUser. Without that field, the name in the certificate changes with each replacement.
       - name: kube-apiserver
         roles: [events]
   storage:

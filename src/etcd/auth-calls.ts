@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { EtcdError } from '../errors.ts';
 import { decodePassword } from '../values/password.ts';
-import { isRoleListedByNameOnly, type AuthEntry, type AuthNames, type SeededPassword } from './auth.ts';
+import { isRoleListedByNameOnly, isUserAskedFor, type AuthEntry, type AuthNames, type SeededPassword } from './auth.ts';
 import type { MemberCall } from './call.ts';
 import { Auth, Permission_Type as Type, type AuthStatusResponse, type Permission } from './gen/rpc_pb.ts';
 import { toEtcdError } from './grpc-errors.ts';
@@ -15,9 +15,10 @@ import { derivePassword } from './seeded-password.ts';
  */
 export async function readAuth(call: MemberCall, names: AuthNames): Promise<readonly AuthEntry[]> {
   const listRoles = () => call.sendUnary(Auth.method.roleList, {}).then((answer) => answer.roles);
+  const listUsers = () => call.sendUnary(Auth.method.userList, {}).then((answer) => answer.users);
   const [isOn, users, listed] = await Promise.all([
     isAuthEnabled(call),
-    names.users.length === 0 ? noNames : call.sendUnary(Auth.method.userList, {}).then((answer) => answer.users),
+    names.users.length === 0 && names.userPrefixes === undefined ? noNames : listUsers(),
     names.roles.length === 0 ? undefined : listRoles(),
   ]);
   // A snapshot can bring authentication and the users of EtcdUsers to a cluster whose spec has neither.
@@ -27,7 +28,7 @@ export async function readAuth(call: MemberCall, names: AuthNames): Promise<read
     .map((role) => ({ kind: 'Role', role }) as const);
   const entries = await Promise.all([
     ...names.roles.filter((role) => roles.includes(role)).map((role) => readRole(call, role)),
-    ...names.users.filter((user) => users.includes(user)).map((user) => readUser(call, user)),
+    ...users.filter((user) => isUserAskedFor(user, names)).map((user) => readUser(call, user)),
   ]);
   return [...(isOn ? [{ kind: 'Enabled' } as const] : []), ...entries.flat(), ...named];
 }

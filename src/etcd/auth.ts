@@ -52,8 +52,13 @@ export interface SeededPassword {
 
 export interface AuthNames {
   readonly users: readonly string[];
+  /** Also each user whose name starts with one of these. */
+  readonly userPrefixes?: readonly string[];
   readonly roles: readonly string[];
 }
+
+export const isUserAskedFor = (user: string, { users, userPrefixes = [] }: AuthNames): boolean =>
+  users.includes(user) || userPrefixes.some((prefix) => user.startsWith(prefix));
 
 /** Encodes text as UTF-8, and returns a string with one character for each byte. */
 const toByteString = (text: string): string =>

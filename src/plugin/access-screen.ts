@@ -194,7 +194,7 @@ function grantOnlyRows(grant: Grant, cluster: EtcdCluster, { users, scope }: Vis
   if (grant.taken !== undefined || users.some((user) => accountUIDOf(user, [grant]) === grant.uid)) return [];
   const isGone = scope === 'everywhere' || (scope === 'here' && grant.namespace === cluster.metadata?.namespace);
   const row = {
-    user: grant.given?.password?.username ?? grant.user,
+    user: grant.given?.current.username ?? grant.user,
     from: `EtcdUser ${grant.namespace}/${grant.name}`,
     login: grant.login,
   };

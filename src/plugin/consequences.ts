@@ -53,12 +53,13 @@ export const keyRestoreConsequence = (writes: number, cluster: string): Conseque
 export const hibernationConsequence = (cluster: string): Consequence =>
   disrupting(`Clients cannot use ${cluster} until you wake it.`);
 
-export function newLoginConsequence({ metadata, status }: EtcdUser): Consequence {
+export function newLoginConsequence({ metadata, spec, status }: EtcdUser): Consequence {
   const user = `EtcdUser ${metadata?.namespace ?? ''}/${metadata?.name ?? ''}`;
+  const login = status?.login === 'Password' ? 'password' : 'certificate';
   return disrupting(
-    status?.login === 'Password'
-      ? `${user} gets a new password. The old one works for one more hour.`
-      : `${user} gets a new certificate. The old one works until it expires.`,
+    login === 'certificate' && spec.name !== undefined
+      ? `${user} gets a new certificate. The old one works until it expires, because spec.name fixes its name. To end it, remove or change spec.name.`
+      : `${user} gets a new ${login}. The old one works for one more hour.`,
   );
 }
 

@@ -107,7 +107,7 @@ spec:
                 name:
                   type: string
                   maxLength: 253
-                  description: "Name of the user in etcd. Only in the namespace of the cluster: elsewhere it is NAMESPACE_NAME_ and five characters of the UID. Default: the name of the EtcdUser."
+                  description: "An exact name for the user in etcd, only in the namespace of the cluster. Each certificate with this name works until it expires, also a replaced one. Default: a name with a part of the UID, which changes with each replacement."
                   minLength: 1
                   x-kubernetes-validations:
                     - rule: "!(self in ['root', '_operator'])"
@@ -236,7 +236,7 @@ spec:
                 formerLoginEndTime:
                   type: string
                   format: date-time
-                  description: Until when a login that was replaced works. A password works longer while the cluster is paused.
+                  description: Until when a login that was replaced works. It works longer while the cluster is paused.
                 secret:
                   description: What the operator has last seen in the Secret.
                   type: object

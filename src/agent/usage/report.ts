@@ -110,7 +110,7 @@ function writerLookupOf(auth: readonly AuthEntry[]) {
   };
 }
 
-/** The printable name of a user. The two users of an EtcdUser with a password get the same one. */
+/** The printable name of a user. All users of an EtcdUser get the same one. */
 function writerName({ user, role }: { readonly user: string; readonly role: string }): string {
   const account = parseAccountRole(role);
   if (account === undefined) return printableName(user);

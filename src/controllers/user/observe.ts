@@ -4,6 +4,7 @@ import { resolveUserAccess, clusterOfUser } from '../../crd/helpers/access.ts';
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { maxUserBytes } from '../../crd/helpers/accounts.ts';
+import { passwordOfLogin } from '../../crd/helpers/grants.ts';
 import { templateAnnotationOf, templateAnnotationOn } from '../../crd/helpers/secret-template.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
@@ -134,7 +135,7 @@ async function observeSecret(sources: UserSources, o: ObservedUser, secret: Secr
   const { user, offer } = o;
   const { uid = '', resourceVersion = '', ownerReferences = [] } = secret.metadata ?? {};
   const { data } = secret;
-  const turn = offer?.grant?.given?.password;
+  const turn = passwordOfLogin(offer?.grant?.given?.current);
   const password = turn && (await deriveUserPassword(sources, user, turn));
   const open = Object.keys(publicSecretValues(user, '', ''));
   return withoutUndefined<ObservedUserSecret>({
@@ -162,9 +163,11 @@ function marksOf(user: EtcdUser, secret: Secret): Pick<ObservedUserSecret, 'isMa
 }
 
 /** The certificate in an EtcdUser's Secret, if it has the right common name and a CA of the cluster has signed it. */
-function validCertificateOf({ data }: Secret, { access, offer }: ObservedUser): CertificateFacts | undefined {
+function validCertificateOf({ data }: Secret, { offer }: ObservedUser): CertificateFacts | undefined {
   const { certificate } = keyPairOf(data, 'tls') ?? {};
-  if (certificate === undefined || certificateCommonName(certificate) !== userCommonNameOf(access)) return undefined;
+  const login = offer?.grant?.given?.current;
+  if (certificate === undefined || login === undefined) return undefined;
+  if (certificateCommonName(certificate) !== userCommonNameOf(login)) return undefined;
   const isOurs = splitPEMCertificates(offer?.authorities ?? '').some((authority) =>
     isSignedByCA(certificate, authority),
   );

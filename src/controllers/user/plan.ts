@@ -5,7 +5,7 @@
 import { earlierTime } from '../../values/time.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { certificateLifetimesOf } from '../../crd/helpers/certificate-lifetimes.ts';
-import type { GrantedState, PasswordGeneration } from '../../crd/helpers/grants.ts';
+import { passwordOfLogin, type GrantedState, type PasswordGeneration } from '../../crd/helpers/grants.ts';
 import { annotations } from '../../crd/labels.ts';
 import { renewalReasonOf } from '../../pki/renewal.ts';
 import { hash } from '../../values/hash.ts';
@@ -112,22 +112,15 @@ function isAskedToReplace(o: ObservedUser): boolean {
 const requestedReplacements = ({ user }: ObservedUser): number => user.status?.replacements ?? 0;
 
 /**
- * The count of credential rotations to write into an EtcdUser's Secret now. A new password must wait for the cluster,
- * and a new certificate need not.
- */
-const replacementsOf = (o: ObservedUser, given: GrantedState): number =>
-  o.access.login === 'Password' ? given.replacements : requestedReplacements(o);
-
-/**
- * Whether the cluster is about to rotate the password. Its rule begins no rotation before the status has shown the last
+ * Whether the cluster is about to rotate the login. Its rule begins no rotation before the status has shown the last
  * one.
  */
 const isRotationDue = (o: ObservedUser, given: GrantedState): boolean =>
-  replacementsOf(o, given) < requestedReplacements(o) && given.password?.username === o.user.status?.username;
+  given.replacements < requestedReplacements(o) && given.current.username === o.user.status?.username;
 
 /** Plans the write of an EtcdUser's Secret, then the deletion of a former one, and then reports its readiness. */
 function planSecret(o: ObservedUser, offer: ClusterOffer, given: GrantedState): UserPlan {
-  // A deleted Secret waits for a rotation that is about to happen. Otherwise it comes back with the former password.
+  // A deleted Secret waits for a rotation that is about to happen. Otherwise it comes back with the former login.
   if (o.secret === undefined && isRotationDue(o, given) && clusterBlockerOf(offer.cluster) === undefined)
     return replacingState;
   const write = wantedWrite(o, offer, given);
@@ -143,7 +136,7 @@ function planSecret(o: ObservedUser, offer: ClusterOffer, given: GrantedState): 
  */
 function readiness(o: ObservedUser, cluster: EtcdCluster, given: GrantedState): UserCondition {
   if (given.generation !== o.user.metadata?.generation) return clusterBlockerOf(cluster) ?? preparingState;
-  if (replacementsOf(o, given) < requestedReplacements(o)) return clusterBlockerOf(cluster) ?? replacingState;
+  if (given.replacements < requestedReplacements(o)) return clusterBlockerOf(cluster) ?? replacingState;
   const outage = clusterOutageOf(cluster);
   // Ready like the hibernated cluster itself: everything is as the specs ask.
   return outage?.reason === 'ClusterHibernated' ? { ...outage, state: 'ready' } : (outage ?? loginWorksState(o));
@@ -154,13 +147,12 @@ function readiness(o: ObservedUser, cluster: EtcdCluster, given: GrantedState): 
  * password for it.
  */
 function wantedWrite(o: ObservedUser, offer: ClusterOffer, given: GrantedState): WriteSecretStep | undefined {
-  const { user, access, secret } = o;
-  const replacements = replacementsOf(o, given);
-  const isPassword = access.login === 'Password';
-  const password = isPassword && given.password?.seed === offer.seed ? given.password : undefined;
-  const certificate = wantedCertificate(o, offer, replacements);
-  if (certificate === undefined || isPassword !== (password !== undefined)) return undefined;
-  const values = publicSecretValues(user, usernameOf(o, password), offer.authorities);
+  const { user, secret } = o;
+  const { replacements, current } = given;
+  const password = passwordOfLogin(current);
+  const certificate = wantedCertificate(o, offer, given);
+  if (certificate === undefined || password?.seed !== offer.seed) return undefined;
+  const values = publicSecretValues(user, current.username, offer.authorities);
   return withoutUndefined<WriteSecretStep>({
     kind: 'Write',
     found: secret,
@@ -171,9 +163,6 @@ function wantedWrite(o: ObservedUser, offer: ClusterOffer, given: GrantedState):
   });
 }
 
-const usernameOf = ({ access }: ObservedUser, password: PasswordGeneration | undefined): string =>
-  password?.username ?? access.user;
-
 /**
  * Whether to keep an EtcdUser's client certificate, or the inputs to issue a new one. Undefined while neither is
  * possible. Also where no member asks for one: the application must load it before the first member does.
@@ -181,16 +170,16 @@ const usernameOf = ({ access }: ObservedUser, password: PasswordGeneration | und
 function wantedCertificate(
   o: ObservedUser,
   offer: ClusterOffer,
-  replacements: number,
+  { replacements, current }: GrantedState,
 ): WriteSecretStep['certificate'] | undefined {
-  const { now, access, secret } = o;
+  const { now, secret } = o;
   if (offer.authorities === '') return undefined;
   const kept = secret?.replacements === replacements ? secret.certificate : undefined;
   if (offer.issuer === undefined) return earlierTime(o) < (kept?.endsAt ?? 0) ? 'Keep' : undefined;
   const { duration, renewBefore } = certificateLifetimesOf(offer.cluster.spec.tls);
   const wanted = { issuer: offer.issuer.subject, issuerEndsAt: offer.issuer.endsAt, names: [], renewBefore };
   if (renewalReasonOf(kept, wanted, now) === undefined) return 'Keep';
-  return { commonName: userCommonNameOf(access), issuer: offer.issuer.digest, ...lifetimeOf(o, duration) };
+  return { commonName: userCommonNameOf(current), issuer: offer.issuer.digest, ...lifetimeOf(o, duration) };
 }
 
 function isSecretUpToDate({ found, values, replacements, password, certificate }: WriteSecretStep): boolean {

@@ -49,6 +49,10 @@ export function userBlockerOf(o: ObservedUser): UserCondition | undefined {
     : stalledState(refusal.reason, formatRefusal(refusal, o));
 }
 
+/** The field that an account in the namespace of the cluster has its name from. */
+const nameFieldOf = ({ spec }: ObservedUser['user']): string =>
+  spec.name === undefined ? 'metadata.name' : 'spec.name';
+
 function formatRefusal(refusal: AccessRefusal, { user, access }: ObservedUser): string {
   if (refusal.reason === 'OutsideDelegation') {
     const prefixes = clipText(formatShortList(refusal.prefixes.map(quoteIfUnusual)), 80);
@@ -62,7 +66,7 @@ function formatRefusal(refusal: AccessRefusal, { user, access }: ObservedUser): 
     ClusterWithoutAuthentication: `EtcdCluster ${name} gives each client all rights, so this user gets no login. In the cluster, set spec.auth.enabled to true.`,
     PermissionsMissing: 'The user would have no access to any key. Add an entry to spec.permissions.',
     NameNotAllowed: 'Only an EtcdUser in the namespace of the cluster can choose its name in etcd. Remove spec.name.',
-    NameReserved: `The cluster needs the name ${clipText(access.user)} for its own logins and certificates. Set spec.name to another name.`,
+    NameReserved: `The cluster needs the name ${clipText(access.user)} for its own logins and certificates. Choose another ${nameFieldOf(user)}.`,
     CertificatesNotAccepted:
       user.status?.login === undefined
         ? 'The cluster does not ask clients for certificates. Set spec.login to Password, or spec.tls.client.requireCertificate of the cluster to true.'
@@ -97,7 +101,7 @@ function nameTakenState({ user, offer }: ObservedUser): UserCondition | undefine
   return stalledState(
     'NameTaken',
     user.metadata?.namespace === clusterOfUser(user).namespace
-      ? `The cluster has another user or role with the name ${clipText(quoteIfUnusual(taken))}. Set spec.name to another name, or remove the other one.`
+      ? `The cluster has another user or role with the name ${clipText(quoteIfUnusual(taken))}. Choose another ${nameFieldOf(user)}, or remove the other one.`
       : `The cluster has another user or role with the name ${clipText(quoteIfUnusual(taken))}. Create the EtcdUser again: it then gets another name.`,
   );
 }

@@ -1,10 +1,10 @@
 // The status of an EtcdUser, from an observation and its plan. Ready, Reconciling and Stalled follow kstatus. Pure.
 // The status names a login only when the Secret has it: from then on, the rule of the cluster counts the time of the
-// former password.
+// former login.
 import { buildCondition } from '../../crd/conditions.ts';
 import { healthConditions, pendingHealthOf, timeReconcilingMs, type HealthConditions } from '../../crd/health.ts';
 import type { EtcdUserStatus } from '../../crd/schema/etcduser.ts';
-import { passwordOverlapMs } from '../../crd/helpers/grants.ts';
+import { loginOverlapMs } from '../../crd/helpers/grants.ts';
 import { hash } from '../../values/hash.ts';
 import { isInFuture, parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -44,9 +44,12 @@ const loginOf = ({ user, access, offer }: ObservedUser): EtcdUserStatus['login']
  * goes in the same write.
  */
 function replacementFields(o: ObservedUser, { replaces }: UserPlan): StatusChanges {
-  const { secret, replacements: before = 0, replacementRequest } = o.user.status ?? {};
-  if (secret === undefined) return { replacementRequest: replacementRequestOf(o) };
-  if (replaces !== true) return {};
+  const { secret, replacements = 0, replacementRequest } = o.user.status ?? {};
+  // The cluster never counts back. So after the loss of the status, a lower count would replace nothing.
+  const before = Math.max(replacements, o.offer?.grant?.given?.replacements ?? 0);
+  const counted = before > replacements ? { replacements: before } : {};
+  if (secret === undefined) return { ...counted, replacementRequest: replacementRequestOf(o) };
+  if (replaces !== true) return counted;
   return {
     replacements: before + 1,
     replacementRequest: replacementRequestOf(o) ?? replacementRequest,
@@ -83,17 +86,16 @@ function secretStatusOf(
 function formerLoginExpiry(o: ObservedUser, secret: ObservedUserSecret): number | undefined {
   const { username, formerLoginEndTime, certificateExpiryTime, secret: before } = o.user.status ?? {};
   const known = formerLoginEndTime === undefined ? undefined : parseTimeMs(formerLoginEndTime);
-  if (o.access.login === 'Password') return formerPasswordExpiry(o, username === secret.values['username'], known);
+  const isShown = username === secret.values['username'];
+  if (o.offer?.grant?.given?.previous !== undefined) {
+    const latest = o.now + loginOverlapMs;
+    return isShown && known !== undefined && !isInFuture(known, latest) ? known : latest;
+  }
+  if (o.access.login === 'Password' || !isShown) return undefined;
+  // The name has stayed, so a replaced certificate works until it expires.
   const isReplaced = before?.replacements !== secret.replacements && certificateExpiryTime !== undefined;
   const end = Math.max(known ?? 0, isReplaced ? parseTimeMs(certificateExpiryTime) : 0);
   return end > o.now ? end : undefined;
-}
-
-/** When an EtcdUser's previous password stops working after a rotation. Undefined if there is none. */
-function formerPasswordExpiry({ offer, now }: ObservedUser, isShown: boolean, known?: number): number | undefined {
-  if (offer?.grant?.given?.former === undefined) return undefined;
-  const latest = now + passwordOverlapMs;
-  return isShown && known !== undefined && !isInFuture(known, latest) ? known : latest;
 }
 
 function conditionsOf({ user, now }: ObservedUser, { state, reason, message }: UserPlan): HealthConditions {

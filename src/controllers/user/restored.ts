@@ -2,7 +2,7 @@
 // Danger avoided: an EtcdUser that was deleted and created again gets its revoked password back. So both its Secret and
 // the cluster's grants ConfigMap must have come from a backup.
 import { resolveUserAccess } from '../../crd/helpers/access.ts';
-import { usernamesOf } from '../../crd/helpers/accounts.ts';
+import { isUsernameOf } from '../../crd/helpers/accounts.ts';
 import type { EtcdUserStatus } from '../../crd/schema/etcduser.ts';
 import type { ObservedUser, ObservedUserSecret } from './observed.ts';
 
@@ -18,7 +18,7 @@ export function restoredLoginOf({ user, offer }: ObservedUser, secret: ObservedU
   const grant = offer?.restored?.find(
     (each) =>
       each.user === nameWith(each.uid) &&
-      usernamesOf(each).includes(username) &&
+      isUsernameOf(each, username) &&
       (user.spec.login ?? each.login) === each.login,
   );
   return grant && { originalUID: grant.uid, login: grant.login, username, replacements: secret.replacements };

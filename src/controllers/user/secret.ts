@@ -1,5 +1,6 @@
 // The Secret of an EtcdUser, with the names that servicebinding.io gives its entries. Pure.
-import { clusterOfUser, type UserAccess } from '../../crd/helpers/access.ts';
+import { clusterOfUser } from '../../crd/helpers/access.ts';
+import { passwordOfLogin, type Login } from '../../crd/helpers/grants.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { labels } from '../../crd/labels.ts';
 import { clientPort } from '../../etcd/arguments.ts';
@@ -31,5 +32,5 @@ export function publicSecretValues(user: EtcdUser, username: string, authorities
  * The common name of the user's certificate. None beside a password: etcd takes a common name as a user, and its JSON
  * gateway refuses one.
  */
-export const userCommonNameOf = ({ login, user }: UserAccess): string | undefined =>
-  login === 'Certificate' ? user : undefined;
+export const userCommonNameOf = (login: Login): string | undefined =>
+  passwordOfLogin(login) === undefined ? login.username : undefined;

@@ -21,9 +21,9 @@ export type AccessRefusal =
   | { readonly reason: 'PermissionsMissing' | 'NameNotAllowed' | 'NameReserved' | 'CertificatesNotAccepted' }
   | { readonly reason: 'OutsideDelegation'; readonly index: number; readonly prefixes: readonly string[] };
 
-/** What a cluster allows an EtcdUser: its name in etcd, login method and permissions, and any refusal. */
+/** What a cluster allows an EtcdUser: its name, login method and permissions, and any refusal. */
 export interface UserAccess {
-  /** The name in etcd. */
+  /** The name of the account. The names in etcd follow from it: see accounts.ts. */
   readonly user: string;
   readonly login: LoginMethod;
   /** What the spec asks for, as far as the cluster allows it. */
@@ -41,14 +41,14 @@ const isInClusterNamespace = (user: EtcdUser): boolean =>
   clusterOfUser(user).namespace === (user.metadata?.namespace ?? '');
 
 /**
- * What the cluster allows the EtcdUser: its name in etcd, login method and permissions, or why it is refused.
+ * What the cluster allows the EtcdUser: its name, login method and permissions, or why it is refused.
  * `cluster`: the one that the user names, if it exists.
  */
 export function resolveUserAccess(user: EtcdUser, cluster: EtcdCluster | undefined): UserAccess {
   const isAsked = cluster?.spec.tls?.client.requireCertificate !== false;
   const login = chosenLogin(user) ?? (isAsked ? 'Certificate' : 'Password');
   const allowed = isInClusterNamespace(user) ? sameNamespaceAccess(user, cluster) : delegatedAccess(user, cluster);
-  const access = { user: nameInEtcd(user), login, ...allowed };
+  const access = { user: accountNameOf(user), login, ...allowed };
   return login === 'Certificate' && !isAsked ? { refusal: { reason: 'CertificatesNotAccepted' }, ...access } : access;
 }
 
@@ -72,10 +72,10 @@ export function accountUIDOf(user: EtcdUser, grants: readonly Grant[] = []): str
 }
 
 /**
- * The user's name in etcd. Neither a namespace nor an object has `_` in its name, so no two EtcdUsers of other
+ * The name of the user's account. Neither a namespace nor an object has `_` in its name, so no two EtcdUsers of other
  * namespaces share one.
  */
-function nameInEtcd(user: EtcdUser): string {
+function accountNameOf(user: EtcdUser): string {
   const { namespace = '', name = '' } = user.metadata ?? {};
   return isInClusterNamespace(user)
     ? (user.spec.name ?? name)
@@ -88,7 +88,7 @@ type AllowedPermissions = Pick<UserAccess, 'permissions' | 'refusal'>;
 function sameNamespaceAccess(user: EtcdUser, cluster: EtcdCluster | undefined): AllowedPermissions {
   const { permissions = [] } = user.spec;
   if (cluster === undefined) return { permissions: [], refusal: { reason: 'ClusterNotFound' } };
-  if (reservedUserNames.includes(nameInEtcd(user))) return { permissions: [], refusal: { reason: 'NameReserved' } };
+  if (reservedUserNames.includes(accountNameOf(user))) return { permissions: [], refusal: { reason: 'NameReserved' } };
   const reason = missingPrerequisiteOf(cluster) ?? (permissions.length === 0 ? 'PermissionsMissing' : undefined);
   return reason === undefined ? { permissions } : { permissions, refusal: { reason } };
 }

@@ -1,4 +1,4 @@
-// What etcd has of one EtcdUser: a role, and one or two users. Pure.
+// What etcd has of one EtcdUser: a role, and the users of its current and its previous login. Pure.
 // The name of the role says whose they are. So etcd itself shows what the operator has to remove, also in a snapshot,
 // and without any other record.
 import { etcdUserRolePrefix } from '../../etcd/auth.ts';
@@ -29,12 +29,41 @@ export function parseAccountRole(role: string): UserAccount | undefined {
  */
 export const reservedUserNames: readonly string[] = ['root', '_operator', 'client', 'server', 'peer'];
 
+/** A password has two names, so that the next one can be in etcd beside it also if nothing else in the name changes. */
+export const alternateSuffix = '.alternate';
+
+const withAlternate = ({ login }: UserAccount, name: string): readonly string[] =>
+  login === 'Password' ? [name, `${name}${alternateSuffix}`] : [name];
+
+/** The names of a login that has `spec.name`, or that 0.5.0 has created. */
+export const exactUsernamesOf = (account: UserAccount): readonly string[] => withAlternate(account, account.user);
+
+/** The name of an account with a part of its UID, which that of another namespace has already. */
+export const usernamePrefixOf = ({ user, uid }: UserAccount): string =>
+  user.endsWith(`_${uid.slice(0, 5)}`) ? user : `${user}_${uid.slice(-8)}`;
+
 /**
- * The etcd users of an account. Passwords alternate between two: even rotations use the first name, and odd ones the
- * second.
+ * The names of the login after so many replacements. etcd cannot revoke a certificate, so a login ends only with its
+ * name, and no later EtcdUser or login has that name again.
  */
-export const usernamesOf = ({ login, user }: UserAccount): readonly string[] =>
-  login === 'Password' ? [user, `${user}.alternate`] : [user];
+export const derivedUsernamesOf = (account: UserAccount, replacements: number): readonly string[] =>
+  withAlternate(account, `${usernamePrefixOf(account)}${replacements === 0 ? '' : `.${String(replacements)}`}`);
+
+/** The count of replacements in a name of this account: 0 if it has none. Undefined for each other name. */
+export function replacementsInUsername(account: UserAccount, name: string): number | undefined {
+  if (exactUsernamesOf(account).includes(name)) return 0;
+  const count = Number(/^\.(\d+)/.exec(name.slice(usernamePrefixOf(account).length))?.[1] ?? 0);
+  return derivedUsernamesOf(account, count).includes(name) ? count : undefined;
+}
+
+export const isUsernameOf = (account: UserAccount, name: string): boolean =>
+  replacementsInUsername(account, name) !== undefined;
+
+/** The names that nobody else can have while the account exists: the exact ones, and those of its recorded logins. */
+export function usernamesOf(account: UserAccount & Pick<Grant, 'given' | 'earlier'>): readonly string[] {
+  const { current, previous } = account.given ?? account.earlier ?? {};
+  return [...exactUsernamesOf(account), ...[current, previous].flatMap((login) => login?.username ?? [])];
+}
 
 /**
  * The most EtcdUsers of a cluster, in all and from one namespace. A ConfigMap holds 1 MiB, and a grant with the longest

@@ -3,6 +3,7 @@
 import type { ConfigMap } from '../../kube/objects.ts';
 import { tryParseJSON } from '../../values/json.ts';
 import { isRecord } from '../../values/deep-equal.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { LoginMethod } from '../schema/etcduser.ts';
 
 export const grantsConfigMapName = (cluster: string): string => `${cluster}-grants`;
@@ -22,7 +23,7 @@ export interface Grant {
   readonly uid: string;
   readonly namespace: string;
   readonly name: string;
-  /** The name in etcd, as `UserAccess.user` has it. */
+  /** The name of the account, as `UserAccess.user` has it. */
   readonly user: string;
   readonly login: LoginMethod;
   /** etcd or the spec of the cluster has another user with this name. The EtcdUser has got nothing. */
@@ -30,27 +31,33 @@ export interface Grant {
   /** Written once etcd has the user with its permissions, and authentication is on. */
   readonly given?: GrantedState;
   /**
-   * What was given before a restore, or before authentication was turned off. The rule sets the same passwords again.
+   * What was given before a restore, or before authentication was turned off. The rule creates the same logins again.
    */
   readonly earlier?: GrantedState;
 }
 
-/** What etcd has been given for an EtcdUser: which generation of its spec, and which passwords. */
+/** What etcd has been given for an EtcdUser: which generation of its spec, and which logins. */
 export interface GrantedState {
   /** The generation of the EtcdUser. */
   readonly generation: number;
   /** `status.replacements` of the EtcdUser, as far as the rule has followed it. */
   readonly replacements: number;
-  /** For the login `Password`. */
-  readonly password?: PasswordGeneration;
-  /** The other user of etcd, whose password still works. */
-  readonly former?: PasswordGeneration;
+  /** The login for the Secret. */
+  readonly current: Login;
+  /** The replaced login, which still works. */
+  readonly previous?: Login;
   /** Since when the status of the EtcdUser has the newer user; milliseconds since the epoch. */
   readonly shownAt?: number;
 }
 
-/** How long an EtcdUser's previous password still works after its Secret has got the new one. */
-export const passwordOverlapMs = 3_600_000;
+/** How long an EtcdUser's previous login still works after its Secret has got the new one. */
+export const loginOverlapMs = 3_600_000;
+
+/** A user in etcd. One without a password logs in with a certificate that has its name. */
+export type Login = { readonly username: string } | PasswordGeneration;
+
+export const passwordOfLogin = (login: Login | undefined): PasswordGeneration | undefined =>
+  login !== undefined && 'seed' in login ? login : undefined;
 
 /** The user name of one password, and the inputs from which the password is derived. */
 export interface PasswordGeneration {
@@ -71,7 +78,25 @@ export const passwordSeedKey = 'seed';
 /** Parses the ConfigMap. A damaged one gives no grants, and an empty cluster ID. */
 export function readGrants({ data }: ConfigMap): Grants {
   const parsed = tryParseJSON(data?.[grantsKey]);
-  return areGrants(parsed) ? { clusterID: parsed.clusterID, grants: parsed.grants } : { clusterID: '', grants: [] };
+  if (!areGrants(parsed)) return { clusterID: '', grants: [] };
+  const grants = parsed.grants.map((grant) =>
+    withoutUndefined<Grant>({ ...grant, given: stateOf(grant, grant.given), earlier: stateOf(grant, grant.earlier) }),
+  );
+  return { clusterID: parsed.clusterID, grants };
+}
+
+/**
+ * 0.5.0 stores passwords as `password` and `former`, and no login for a certificate, which has the name of its account.
+ * After a rollback, it ignores `current` and `previous`, whose names it would not find in etcd.
+ */
+type StoredState = Omit<GrantedState, 'current'> & Partial<Record<'current' | 'password' | 'former', Login>>;
+type StoredGrant = Omit<Grant, 'given' | 'earlier'> & Partial<Record<'given' | 'earlier', StoredState>>;
+
+function stateOf({ user, login }: StoredGrant, stored: StoredState | undefined): GrantedState | undefined {
+  if (stored === undefined) return undefined;
+  const { password, former, ...state } = stored;
+  const current = password ?? state.current ?? (login === 'Certificate' ? { username: user } : undefined);
+  return current && withoutUndefined<GrantedState>({ ...state, current, previous: password ? former : state.previous });
 }
 
 /** A parsed JSON object whose fields are not validated yet. */
@@ -81,10 +106,10 @@ type Fields = Record<string, unknown>;
 const hasFieldsOfType = (value: unknown, type: 'string' | 'number', ...fields: readonly string[]): value is Fields =>
   isRecord(value) && fields.every((field) => typeof value[field] === type);
 
-const areGrants = (value: unknown): value is Grants =>
+const areGrants = (value: unknown): value is { clusterID: string; grants: StoredGrant[] } =>
   hasFieldsOfType(value, 'string', 'clusterID') && Array.isArray(value['grants']) && value['grants'].every(isGrant);
 
-const isGrant = (value: unknown): value is Grant =>
+const isGrant = (value: unknown): value is StoredGrant =>
   hasFieldsOfType(value, 'string', 'uid', 'namespace', 'name', 'user') &&
   (value['login'] === 'Certificate' || value['login'] === 'Password') &&
   [value['given'], value['earlier']].every((given) => given === undefined || isGrantedState(given));
@@ -92,8 +117,8 @@ const isGrant = (value: unknown): value is Grant =>
 const isGrantedState = (value: unknown): boolean =>
   hasFieldsOfType(value, 'number', 'generation', 'replacements') &&
   ['undefined', 'number'].includes(typeof value['shownAt']) &&
-  [value['password'], value['former']].every(
-    (turn) =>
-      turn === undefined ||
-      (hasFieldsOfType(turn, 'string', 'username', 'seed') && hasFieldsOfType(turn, 'number', 'turn')),
-  );
+  ['current', 'previous', 'password', 'former'].every((field) => value[field] === undefined || isLogin(value[field]));
+
+const isLogin = (value: unknown): boolean =>
+  hasFieldsOfType(value, 'string', 'username') &&
+  (!('seed' in value) || (hasFieldsOfType(value, 'string', 'seed') && hasFieldsOfType(value, 'number', 'turn')));

@@ -30,7 +30,7 @@ const userSpecSchema = object('Which cluster, which keys, and how the applicatio
   cluster: clusterRefSchema,
   name: Type.Optional(
     text(
-      'Name of the user in etcd. Only in the namespace of the cluster: elsewhere it is NAMESPACE_NAME_ and five characters of the UID. Default: the name of the EtcdUser.',
+      'An exact name for the user in etcd, only in the namespace of the cluster. Each certificate with this name works until it expires, also a replaced one. Default: a name with a part of the UID, which changes with each replacement.',
       { minLength: 1, rules: [{ rule: "!(self in ['root', '_operator'])", message: messages.reservedUser }] },
     ),
   ),
@@ -85,7 +85,7 @@ const userStatusSchema = object(
       text('A hash of the annotation etcdoperator.dev/replace-login, as the operator last saw it.', { maxLength: 32 }),
     ),
     formerLoginEndTime: Type.Optional(
-      time('Until when a login that was replaced works. A password works longer while the cluster is paused.'),
+      time('Until when a login that was replaced works. It works longer while the cluster is paused.'),
     ),
     secret: Type.Optional(secretStatusSchema),
     certificateExpiryTime: Type.Optional(

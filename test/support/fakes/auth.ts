@@ -1,5 +1,11 @@
 // Authentication in FakeEtcd: the log has each change, and a member's users and roles follow from its log.
-import { isRoleListedByNameOnly, type AuthEntry, type AuthNames, type SeededPassword } from '../../../src/etcd/auth.ts';
+import {
+  isRoleListedByNameOnly,
+  isUserAskedFor,
+  type AuthEntry,
+  type AuthNames,
+  type SeededPassword,
+} from '../../../src/etcd/auth.ts';
 import { derivePassword } from '../../../src/etcd/seeded-password.ts';
 import { deepEqual } from '../../../src/values/deep-equal.ts';
 import { etcdRefusal } from './etcd-errors.ts';
@@ -48,12 +54,12 @@ function asStored(change: RequestedAuthChange): AuthChange {
 export const isAuthOn = (log: readonly LogEntry[]): boolean => authOf(log).some(({ kind }) => kind === 'Enabled');
 
 /** The auth entries that the fake etcd returns when it is asked for these users and roles. */
-export const authEntriesNamed = (log: readonly LogEntry[], { users, roles }: AuthNames): readonly AuthEntry[] =>
+export const authEntriesNamed = (log: readonly LogEntry[], names: AuthNames): readonly AuthEntry[] =>
   authOf(log).filter(
     (entry) =>
       entry.kind === 'Enabled' ||
-      (entry.kind === 'Role' && isRoleListedByNameOnly(entry.role, { users, roles })) ||
-      ('user' in entry ? users.includes(entry.user) : roles.includes(entry.role)),
+      (entry.kind === 'Role' && isRoleListedByNameOnly(entry.role, names)) ||
+      ('user' in entry ? isUserAskedFor(entry.user, names) : names.roles.includes(entry.role)),
   );
 
 /** Adds or removes one auth entry. Removing a user or role also removes its grants and permissions. */

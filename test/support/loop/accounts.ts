@@ -5,6 +5,7 @@ import type { EtcdUser, EtcdUserSpec, EtcdUserStatus } from '../../../src/crd/sc
 import {
   grantsKey,
   grantsConfigMapName,
+  passwordOfLogin,
   passwordSeedKey,
   passwordSeedSecretName,
   type Grant,
@@ -88,7 +89,7 @@ export const grantOf = async (env: Pick<TestEnv, 'others'>, key: string): Promis
 export async function credentialsOf(env: Pick<TestEnv, 'others'>, key: string) {
   const { uid = '', given } = (await grantOf(env, key)) ?? {};
   const { data } = await env.others.get(secretKind, seedRef);
-  const { username = '', turn = -1 } = given?.password ?? {};
+  const { username = '', turn = -1 } = passwordOfLogin(given?.current) ?? {};
   return { username, password: derivePassword(data?.[passwordSeedKey] ?? '', uid, turn) };
 }
 
@@ -96,8 +97,8 @@ export async function credentialsOf(env: Pick<TestEnv, 'others'>, key: string) {
 export const authEntriesIn = async (env: TestEnv): Promise<readonly AuthEntry[]> =>
   authOf(env.etcd.logOf((await anyMember(env)).host));
 
-/** The permissions that each etcd user but root has through its roles, by user name without the UID suffix. */
-export async function permissionsByUser(env: TestEnv): Promise<Record<string, readonly string[]>> {
+/** The permissions that each etcd user but root has through its roles. */
+export async function permissionsByUsername(env: TestEnv): Promise<Record<string, readonly string[]>> {
   const all = await authEntriesIn(env);
   const ofRole = (role: string) =>
     role === 'root'
@@ -106,8 +107,17 @@ export async function permissionsByUser(env: TestEnv): Promise<Record<string, re
   const ofUser = (user: string) =>
     all.flatMap((each) => (each.kind === 'UserRole' && each.user === user ? ofRole(each.role) : [])).sort();
   const users = all.flatMap((each) => (each.kind === 'User' && each.user !== 'root' ? each.user : []));
-  return Object.fromEntries(users.map((user) => [user.replace(/(_.+)_.{5}/, '$1'), ofUser(user)]));
+  return Object.fromEntries(users.map((user) => [user, ofUser(user)]));
 }
+
+/** The same, by user name without the part of the UID. */
+export const permissionsByUser = async (env: TestEnv): Promise<Record<string, readonly string[]>> =>
+  Object.fromEntries(
+    Object.entries(await permissionsByUsername(env)).map(([user, rights]) => [
+      user.replace(/_(?:[\da-f]{8}|[\da-f]{5})(?=\.|$)/, ''),
+      rights,
+    ]),
+  );
 
 /** The names of the etcd users that were created for EtcdUsers, as their roles in the fake etcd show them. */
 export const accountsIn = async (env: TestEnv): Promise<readonly string[]> =>

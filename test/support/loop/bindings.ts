@@ -66,7 +66,14 @@ export async function putGrants(kube: Kube, grants: readonly Grant[], id = clust
 export function grantFor(user: EtcdUser, given: Partial<GrantedState> = {}): Grant {
   const { uid = '', namespace = '', name = '', generation = 0 } = user.metadata ?? {};
   const { user: inEtcd, login } = resolveUserAccess(user, undefined);
-  return { uid, namespace, name, user: inEtcd, login, given: { generation, replacements: 0, ...given } };
+  return {
+    uid,
+    namespace,
+    name,
+    user: inEtcd,
+    login,
+    given: { generation, replacements: 0, current: { username: inEtcd }, ...given },
+  };
 }
 
 /** Decodes all fields of a Secret from base64 to text. */
@@ -135,7 +142,7 @@ export class UserControllerHarness extends ControllerHarness {
   async grant(given: Partial<GrantedState> = {}): Promise<void> {
     const user = await this.user();
     const first =
-      resolveUserAccess(user, undefined).login === 'Password' ? { password: await this.passwordTurn(0) } : {};
+      resolveUserAccess(user, undefined).login === 'Password' ? { current: await this.passwordTurn(0) } : {};
     await putGrants(this.env.others, [grantFor(user, { ...first, ...given })]);
   }
 

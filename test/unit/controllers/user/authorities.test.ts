@@ -112,6 +112,8 @@ test('a user that needs the lost key of a CA does not hold up the next one', asy
   b.env.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
   b.env.others.remove(secretKind, tenantSecret);
   await b.issueCertificates();
+  await b.settle();
+  await b.grant({ replacements: 1 });
   expect(await b.settle()).toBe('Reconciling WaitingForKeys');
   b.env.now += 11 * minute;
   await b.issueCertificates();

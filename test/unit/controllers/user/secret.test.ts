@@ -80,11 +80,13 @@ describe('with a certificate', () => {
   test.each([
     ['a deleted Secret', () => Promise.resolve(remove())],
     ['an annotation', () => ask('now')],
-  ])('%s replaces the key once, and the status says until when the former one works', async (_, cause) => {
+  ])('%s replaces the key once, and a former one with the same name works until it expires', async (_, cause) => {
     const before = await b.secretValues();
     const { certificateExpiryTime } = await b.status();
     b.env.now += day;
     await cause();
+    expect(await b.settle()).toBe('Reconciling ReplacingLogin');
+    await b.grant({ replacements: 1 });
     expect(await b.settle()).toBe(works);
     expect((await b.secretValues())?.['tls.key']).not.toBe(before?.['tls.key']);
     expect(await b.status()).toMatchObject({ replacements: 1, formerLoginEndTime: certificateExpiryTime });
@@ -131,6 +133,8 @@ describe('with a certificate', () => {
     await b.env.others.patch(secretKind, { ...at, name: 'shop-client-ca' }, { data });
     expect(await b.settle()).toBe(works);
     await ask('now');
+    await b.settle();
+    await b.grant({ replacements: 1 });
     expect(await b.settle()).toBe('Reconciling WaitingForKeys');
     expect(await b.secretValues()).toEqual(before);
   });
@@ -210,7 +214,7 @@ test.each([
 describe('with a password', () => {
   beforeEach(() => b.ready({ login: 'Password' }));
   const next = async () =>
-    b.grant({ replacements: 1, password: await b.passwordTurn(1), former: await b.passwordTurn(0) });
+    b.grant({ replacements: 1, current: await b.passwordTurn(1), previous: await b.passwordTurn(0) });
 
   test('the Secret has the password of the seed, and a certificate that names no user', async () => {
     expect(await b.secretValues()).toMatchObject({ username: 'first', password: await password(0) });
@@ -240,7 +244,7 @@ describe('with a password', () => {
     b.env.now += hour / 2;
     await b.settle();
     expect(await b.status()).toMatchObject({ username: 'second', formerLoginEndTime });
-    await b.grant({ replacements: 1, password: await b.passwordTurn(1) });
+    await b.grant({ replacements: 1, current: await b.passwordTurn(1) });
     await b.settle();
     expect(await b.status()).not.toHaveProperty('formerLoginEndTime');
   });
@@ -295,6 +299,8 @@ test.each([1, 2, 3])('an operator that stops after write %i of a replacement cou
   remove();
   await ask('now');
   await new UserControllerHarness(b.env, stopAtWrite(n, 'after')).settle();
+  await b.settle();
+  await b.grant({ replacements: 1 });
   expect(await b.settle()).toBe(works);
   expect(await b.status()).toMatchObject({ replacements: 1, secret: { replacements: 1 } });
 });

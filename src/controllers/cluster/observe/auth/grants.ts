@@ -1,6 +1,6 @@
 // Reads the EtcdUsers of a cluster, and what etcd has of them. A read that fails is no error: a repair must not depend
 // on it.
-import { usernamesOf } from '../../../../crd/helpers/accounts.ts';
+import { exactUsernamesOf, isUsernameOf, usernamePrefixOf } from '../../../../crd/helpers/accounts.ts';
 import { claimedUIDOf } from '../../../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../../../crd/schema/etcduser.ts';
 import { passwordSeedSecretName } from '../../../../crd/helpers/grants.ts';
@@ -203,7 +203,11 @@ async function readAccounts({ etcd, now }: Sources, via: Endpoint, o: AccountInp
   }
   for (let start = 0; start < due.length; start += readBatchSize) {
     const some = due.slice(start, start + readBatchSize);
-    const names = { roles: some.map(({ role }) => role), users: [...new Set(some.flatMap(usernamesOf))] };
+    const names = {
+      roles: some.map(({ role }) => role),
+      users: some.flatMap(exactUsernamesOf),
+      userPrefixes: some.map(usernamePrefixOf),
+    };
     const entries = await etcd.authentication(via, names).catch(undefinedOnApiError);
     if (entries === undefined) break;
     for (const account of some) found[account.role] = { at: now(), entries: entries.filter(isEntryOf(account)) };
@@ -213,7 +217,7 @@ async function readAccounts({ etcd, now }: Sources, via: Endpoint, o: AccountInp
 
 /** Returns a predicate: whether an auth entry of etcd is about a user or the role of this account. */
 const isEntryOf = (account: KnownAccount) => (entry: AuthEntry) =>
-  'user' in entry ? usernamesOf(account).includes(entry.user) : 'role' in entry && entry.role === account.role;
+  'user' in entry ? isUsernameOf(account, entry.user) : 'role' in entry && entry.role === account.role;
 
 /**
  * Reads the namespaces of EtcdUsers that are about to gain access, and adds which of these users are in a terminating

@@ -37,9 +37,13 @@ export interface EtcdUserFacts {
   readonly name: string;
   readonly generation: number;
   readonly access: UserAccess;
+  /** It has `spec.name`, so its name in etcd has neither the UID nor the count of replacements. */
+  readonly hasExactName?: true;
   readonly replacements: number;
   /** As the Secret of the application has it. */
   readonly username?: string;
+  /** The count of replacements that the login in the Secret is of. */
+  readonly shownReplacements?: number;
   readonly isDeleting?: true;
 }
 
@@ -71,7 +75,7 @@ export interface SeedFacts extends OwnedObject {
 /** Extracts what decisions need to know of an EtcdUser, with the access that it requests from this cluster. */
 export function etcdUserFacts(user: EtcdUser, cluster: EtcdCluster, notes?: Grants): EtcdUserFacts {
   const { namespace = '', name = '', generation = 0, deletionTimestamp } = user.metadata ?? {};
-  const { replacements = 0, username } = user.status ?? {};
+  const { replacements = 0, username, secret } = user.status ?? {};
   const isDeleting = deletionTimestamp === undefined ? undefined : true;
   const access = resolveUserAccess(user, cluster);
   return withoutUndefined<EtcdUserFacts>({
@@ -80,8 +84,10 @@ export function etcdUserFacts(user: EtcdUser, cluster: EtcdCluster, notes?: Gran
     name,
     generation,
     access,
+    hasExactName: user.spec.name === undefined ? undefined : true,
     replacements,
     username,
+    shownReplacements: secret?.replacements,
     isDeleting,
   });
 }

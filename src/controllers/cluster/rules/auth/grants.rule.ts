@@ -23,7 +23,7 @@ import { actIfAny, type Rule } from '../shared/rule.ts';
 
 export const grantsRule: Rule = {
   name: 'grants',
-  does: 'Gives each EtcdUser a role and a user in etcd, replaces passwords, and removes what no EtcdUser is allowed to have.',
+  does: 'Gives each EtcdUser a role and a user in etcd, replaces logins, and removes what no EtcdUser is allowed to have.',
   avoids: 'An application gets keys outside of its delegation, or keeps its access after its EtcdUser has gone.',
   decide(o) {
     const via = voterForAuthCalls(o)?.name;

@@ -145,7 +145,7 @@ function userNameConflictWarning(o: Observed): GrantWarning | undefined {
   return (
     hindered && {
       reason: 'UserNameTaken',
-      message: `EtcdUser ${etcdUserKey(hindered)} gets no new password: somebody else has created the user ${quoteIfUnusual(conflictingUsersOf(hindered).join())}.`,
+      message: `EtcdUser ${etcdUserKey(hindered)} gets no new login: somebody else has created the user ${quoteIfUnusual(conflictingUsersOf(hindered).join())}.`,
       action: 'Delete this user with etcdctl.',
     }
   );

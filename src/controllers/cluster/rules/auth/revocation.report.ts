@@ -66,7 +66,7 @@ function isRevocation(o: Observed, steps: readonly Step[]): boolean {
     revokesReadAccess(o.auth?.entries ?? [], ofSpec) ||
     ofAccounts.some(({ uid, changes }) => {
       const found = accountsOf(o).flatMap((account) => (account.uid === uid ? (account.found ?? []) : []));
-      // An account loses its access with its role. A user that goes alone has only had the former password.
+      // An account loses its access with its role. A user that goes alone has only been a replaced login.
       const ofRoles = changes.filter(
         (change): change is AuthChange => 'entry' in change && change.entry.kind !== 'User',
       );

@@ -1,7 +1,7 @@
 // The passwords of EtcdUsers, and an operator that is killed anywhere: the whole loop against fakes.
 // @level extended
 import { beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { passwordOverlapMs } from '../../../../../../src/crd/helpers/grants.ts';
+import { loginOverlapMs } from '../../../../../../src/crd/helpers/grants.ts';
 import { claimKind, configMapKind, podKind, secretKind } from '../../../../../../src/kube/objects.ts';
 import {
   accountsIn,
@@ -14,6 +14,7 @@ import {
   recordedGrantsOf,
   removeUser,
   permissionsByUser,
+  permissionsByUsername,
   seedRef,
   setStatus,
   untilQuiet,
@@ -53,7 +54,7 @@ const quiet = () => untilQuiet(env, operator);
 
 /** The passwords with which the user gets its keys. */
 async function working(): Promise<readonly (string | undefined)[]> {
-  const users = Object.entries(await permissionsByUser(env)).filter(([, rights]) => rights.join() === 'Read /x/');
+  const users = Object.entries(await permissionsByUsername(env)).filter(([, rights]) => rights.join() === 'Read /x/');
   return (await Promise.all(users.map(([user]) => passwordOf(env, user)))).sort((a = '', b = '') => (a < b ? -1 : 1));
 }
 
@@ -84,10 +85,10 @@ test('the old password works until an hour after the Secret has the new one', as
   const old = await first();
   await setStatus(env, key, { replacements: 1 });
   await quiet();
-  env.now += 2 * passwordOverlapMs;
+  env.now += 2 * loginOverlapMs;
   const next = await shown();
-  expect((await credentialsOf(env, key)).username).toBe('app.alternate');
-  env.now += passwordOverlapMs - 60_000;
+  expect((await credentialsOf(env, key)).username).toMatch(/^app_\w{8}\.1$/);
+  env.now += loginOverlapMs - 60_000;
   await quiet();
   expect(await working()).toEqual([old, next].sort());
   env.now += 60_000;
@@ -95,12 +96,19 @@ test('the old password works until an hour after the Secret has the new one', as
   expect(await working()).toEqual([next]);
 });
 
+test('with spec.name, two users alternate', async () => {
+  await addUser(env, key, { ...spec, name: 'exact' }).then(shown);
+  const both = [await replaced(1), await replaced(2)].sort();
+  expect(Object.keys(await permissionsByUsername(env)).sort()).toEqual(['exact', 'exact.alternate']);
+  expect([await working(), (await credentialsOf(env, key)).username]).toEqual([both, 'exact']);
+});
+
 test('that hour begins again if a clock that was ahead has dated it', async () => {
   await first();
   await setStatus(env, key, { replacements: 1 });
   await quiet();
   const next = await shown();
-  for (const ms of [-100 * passwordOverlapMs, passwordOverlapMs]) {
+  for (const ms of [-100 * loginOverlapMs, loginOverlapMs]) {
     env.now += ms;
     await quiet();
   }
@@ -170,7 +178,7 @@ test('in a new etcd cluster, the same passwords are set again', async () => {
   env.kubelet.nodes = 4;
   await addOperatorPod(env);
   const both = [await first(), await replaced(1)].sort();
-  for (const user of ['app', 'app.alternate'])
+  for (const user of Object.keys(await permissionsByUsername(env)))
     await env.etcd.setPassword(await anyMember(env), user, btoa('of the snapshot'));
   await env.moves();
   await recoverQuorum();

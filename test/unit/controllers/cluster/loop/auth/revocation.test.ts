@@ -102,12 +102,12 @@ describe('no member restarts', () => {
   test('when the former password of an EtcdUser ends', async () => {
     await setStatus(env, 'team-b/web', { observedGeneration: 1, replacements: 1 });
     await untilQuiet(env, operator);
-    const username = (await grantOf(env, 'team-b/web'))?.given?.password?.username ?? '';
+    const username = (await grantOf(env, 'team-b/web'))?.given?.current.username ?? '';
     await setStatus(env, 'team-b/web', { username });
     await after(hourMs);
     expect(await after(hourMs)).toEqual(none);
     expect(Object.keys(await permissionsByUser(env)).filter((user) => user.startsWith('team-b'))).toEqual([
-      'team-b_web.alternate',
+      'team-b_web.1',
     ]);
   });
 

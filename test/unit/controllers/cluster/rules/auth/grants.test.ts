@@ -28,7 +28,7 @@ import {
 import { testRuleTable } from '../../../../../support/rule-table.ts';
 
 const baseGrant: Grant = { uid: 'u1', namespace: 'team-a', name: 'web', user: 'web', login: 'Certificate' };
-const given: Grant = { ...baseGrant, given: { generation: 1, replacements: 0 } };
+const given: Grant = { ...baseGrant, given: { generation: 1, replacements: 0, current: { username: 'web' } } };
 const role = accountRoleName(baseGrant);
 const permission: AuthEntry = { kind: 'Permission', role, access: 'Read', ...rangeOfPrefix('/apps/team-a/') };
 const whole: readonly AuthEntry[] = [
@@ -197,8 +197,8 @@ test('the notes about as many EtcdUsers as are allowed fit into a ConfigMap', ()
   const uid = 'u'.repeat(36);
   const label = 'n'.repeat(63);
   const size = (user: string) => {
-    const turn = { username: `${user}.alternate`, turn: 9999, seed: uid };
-    const longest = { generation: 9999, replacements: 9999, password: turn, former: turn, shownAt: now };
+    const turn = { username: `${user}.9999.alternate`, turn: 9999, seed: uid };
+    const longest = { generation: 9999, replacements: 9999, current: turn, previous: turn, shownAt: now };
     return JSON.stringify({ uid, namespace: label, name: label, user, login: 'Password', earlier: longest }).length + 1;
   };
   const { inCluster, inNamespace } = maxAccounts;
