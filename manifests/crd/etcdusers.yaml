@@ -218,7 +218,7 @@ spec:
                   description: Certificate or Password.
                 username:
                   type: string
-                  maxLength: 256
+                  maxLength: 272
                   description: Name of the user in etcd, as the Secret has it.
                 originalUID:
                   type: string
@@ -284,9 +284,19 @@ spec:
                         type: string
                         format: date-time
                         description: Until when the certificate works.
+                      issuer:
+                        type: string
+                        maxLength: 4096
+                        description: The CA that has issued it.
+                      username:
+                        type: string
+                        maxLength: 272
+                        description: The user in etcd that the Secret had beside it.
                     required:
                       - issueTime
                       - expiryTime
+                      - issuer
+                      - username
                 conditions:
                   type: array
                   maxItems: 16

@@ -59,6 +59,8 @@ export interface ControllerDefinition<K extends Subject, O extends Record<K, Wit
   readonly report: (o: O, plan: P) => O[K]['status'];
   /** The Event and the line in the log, when the status or the reason of a condition has changed. */
   readonly event: (plan: P, status: O[K]['status']) => EventContent | undefined;
+  /** An Event for a change of the status that no condition shows. */
+  readonly statusEvent?: (before: O[K]['status'], after: O[K]['status']) => EventContent | undefined;
   /** All writes besides the status. The object has the resourceVersion of the last write. */
   readonly act: (writer: GuardedWriter, object: O[K], plan: P) => Promise<void>;
   /**
@@ -193,7 +195,7 @@ const isReportableRefusal = (error: unknown): error is KubeError =>
 
 /** Writes the status if it has changed. Resolves to the observation with the object as it is then. */
 async function writeReport<K extends Subject, O extends Record<K, WithConditions>, P, S>(
-  { subject, kind, report, event }: ControllerDefinition<K, O, P, S>,
+  { subject, kind, report, event, statusEvent }: ControllerDefinition<K, O, P, S>,
   ports: ReconcilePorts<S>,
   o: O,
   plan: P,
@@ -204,7 +206,11 @@ async function writeReport<K extends Subject, O extends Record<K, WithConditions
   const written = await writeStatus(ports, kind, object, status);
   const changeEvent =
     conditionsFingerprint(status) === conditionsFingerprint(object.status) ? undefined : event(plan, status);
-  for (const content of [changeEvent, foreignEndpointEvent(object.status, status)])
+  for (const content of [
+    changeEvent,
+    statusEvent?.(object.status, status),
+    foreignEndpointEvent(object.status, status),
+  ])
     if (content !== undefined) ports.recordEvent(object, content);
   return { ...o, [subject]: written };
 }

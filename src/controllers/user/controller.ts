@@ -20,6 +20,7 @@ import {
 } from '../runtime/generic-controller.ts';
 import { clockOf, type ControllerOptions } from '../runtime/options.ts';
 import { actOnUser } from './act.ts';
+import { renewalEventOf } from './certificates.ts';
 import { UserIndex, isUserReady } from './user-index.ts';
 import { observeUserDependencies, observeUser } from './observe.ts';
 import type { ObservedUser } from './observed.ts';
@@ -35,6 +36,7 @@ const userController = (sources: UserSources): ControllerDefinition<'user', Obse
   plan: planUser,
   report: reportUser,
   event: ({ state, reason, message }) => ({ type: state === 'stalled' ? 'Warning' : 'Normal', reason, message }),
+  statusEvent: renewalEventOf,
   act: (writer, user, plan) => actOnUser(sources, writer, user, plan),
   // Two operators cannot mix their keys: a write needs the resourceVersion of the Secret that was read.
   actsFirst: true,
@@ -50,8 +52,9 @@ const fastPollMs = 4_000;
 const unwatchedReasons = ['SecretTaken', 'SecretRefused', waitingForKeysState.reason];
 
 /** The time until an EtcdUser's next reconcile. None after a write. */
-function nextReconcileMs({ now, user }: ObservedUser, { step, replaces, resumes, reason }: UserPlan): number {
-  if ((step ?? replaces ?? resumes) !== undefined) return 0;
+function nextReconcileMs({ now, user }: ObservedUser, plan: UserPlan): number {
+  const { step, replaces, resumes, listsCertificate, reason } = plan;
+  if ((step ?? replaces ?? resumes ?? listsCertificate) !== undefined) return 0;
   const ready = user.status?.conditions?.find(({ type }) => type === 'Ready');
   const isOld = ready?.reason === reason && now - parseTimeMs(ready.lastTransitionTime) >= creationGraceMs;
   // The users of a cluster are reconciled at the same time, so that they share its reads. Each cluster has its own

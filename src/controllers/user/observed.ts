@@ -41,6 +41,8 @@ export interface ClusterOffer {
   readonly limit?: keyof typeof maxAccounts;
   /** The CAs with which clients check the members, as PEM. Empty until the cluster has certificates. */
   readonly authorities: string;
+  /** The subjects of these CAs. A former CA stays among them for as long as members trust it. */
+  readonly trustedIssuers: readonly string[];
   /** The CA that issues certificates. Absent while members possibly do not trust it, or its key is lost. */
   readonly issuer?: CertificateFacts;
   /** The UID of the Secret with the seed of the passwords. */

@@ -16,7 +16,7 @@ import { tlsNames } from '../../crd/tls-names.ts';
 import { derivePassword } from '../../etcd/seeded-password.ts';
 import type { Name } from '../../kube/kube.ts';
 import { configMapKind, hasNoOwner, secretKind, type ConfigMap, type Secret } from '../../kube/objects.ts';
-import { certificateFacts, isSignedByCA, type KeyPair } from '../../pki/certificate.ts';
+import { certificateFacts, isSignedByCA, splitPEMCertificates, type KeyPair } from '../../pki/certificate.ts';
 import { secretFieldText, keyPairOf } from '../../pki/secret-data.ts';
 import { memoizeByObjectAndKey, memoizeByObject } from '../../values/memo.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -76,16 +76,19 @@ export async function readClusterOffer(
       limit: reachedLimitFor(configMap, user),
       restored: configMap && restoredGrantsFor(configMap, user),
       authorities: '',
+      trustedIssuers: [],
     });
   const [client, issuer, seed] = await Promise.all([
     sources.secrets.get({ ...at, name: tlsNames(at.name).client }),
     readTrustedIssuer(sources, at),
     access.login === 'Password' ? sources.secrets.get({ ...at, name: passwordSeedSecretName(at.name) }) : undefined,
   ]);
+  const authorities = authoritiesIn(client, cluster);
   return withoutUndefined<ClusterOffer>({
     cluster,
     grant,
-    authorities: authoritiesIn(client, cluster),
+    authorities,
+    trustedIssuers: client === undefined ? [] : subjectsOf(client, authorities),
     issuer: issuer && factsOf(issuer),
     seed: seed?.metadata?.uid,
   });
@@ -132,6 +135,9 @@ const authoritiesIn = (client: Secret | undefined, cluster: EtcdCluster): string
     ? secretFieldText(client.data, 'ca.crt')
     : '';
 
+const subjectsOf = memoizeByObjectAndKey((_: Secret, authorities: string) =>
+  splitPEMCertificates(authorities).flatMap((authority) => certificateFacts(authority)?.subject ?? []),
+);
 const pairOf = memoizeByObject(({ data }: Secret) => keyPairOf(data, 'tls'));
 const factsOf = memoizeByObject(({ certificate }: KeyPair) => certificateFacts(certificate));
 /** Whether this CA has signed the leaf certificate. Memoized. */

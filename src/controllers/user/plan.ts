@@ -13,6 +13,7 @@ import { deepEqual } from '../../values/deep-equal.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { lifetimeOf } from '../../pki/authority.ts';
 import type { Lifetime } from '../../pki/issue.ts';
+import { isCertificateUnlisted } from './certificates.ts';
 import type { ObservedUser, ClusterOffer, ObservedUserSecret } from './observed.ts';
 import { loginWorksState } from './ready.ts';
 import { clusterBlockerOf, userBlockerOf, clusterOutageOf, waitingState, type UserCondition } from './refusals.ts';
@@ -48,6 +49,8 @@ export interface UserPlan extends UserCondition {
   readonly replaces?: true;
   /** The status takes over this login. */
   readonly resumes?: RestoredLogin;
+  /** The status lists the certificate of the Secret, and changes nothing else. The next reconcile replaces it. */
+  readonly listsCertificate?: true;
   /** The Secret is as it should be, so the status can tell what is in it. */
   readonly isWritten?: true;
 }
@@ -125,6 +128,7 @@ function planSecret(o: ObservedUser, offer: ClusterOffer, given: GrantedState): 
     return replacingState;
   const write = wantedWrite(o, offer, given);
   if (write === undefined) return waitingForKeysState;
+  if (write.certificate !== 'Keep' && isCertificateUnlisted(o)) return { ...writingState, listsCertificate: true };
   if (!isSecretUpToDate(write)) return { ...writingState, step: write };
   if (o.formerSecret !== undefined) return { ...writingState, step: { kind: 'Delete', ...o.formerSecret } };
   return { ...readiness(o, offer.cluster, given), isWritten: true };

@@ -8,6 +8,7 @@ import { loginOverlapMs } from '../../crd/helpers/grants.ts';
 import { hash } from '../../values/hash.ts';
 import { isInFuture, parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
+import { workingCertificatesOf } from './certificates.ts';
 import type { ObservedUser, ObservedUserSecret } from './observed.ts';
 import { replacementRequestOf, type UserPlan } from './plan.ts';
 import { userSecretNameOf } from './secret.ts';
@@ -20,6 +21,8 @@ type SecretStatus = NonNullable<EtcdUserStatus['secret']>;
 export function reportUser(o: ObservedUser, plan: UserPlan): EtcdUserStatus | undefined {
   const { user, now, secret } = o;
   if (plan.step !== undefined) return user.status;
+  if (plan.listsCertificate === true && user.status !== undefined && secret !== undefined)
+    return { ...user.status, certificates: workingCertificatesOf(o, secret) };
   return withoutUndefined<EtcdUserStatus>({
     ...user.status,
     ...replacementFields(o, plan),
@@ -64,6 +67,7 @@ function writtenSecretFields(o: ObservedUser, secret: ObservedUserSecret): Statu
     binding: { name: userSecretNameOf(o.user) },
     username: values['username'],
     certificateExpiryTime: certificate && rfc3339(certificate.endsAt),
+    certificates: workingCertificatesOf(o, secret, end),
     formerLoginEndTime: end === undefined ? undefined : rfc3339(end),
     secret: secretStatusOf(o, secret),
   };

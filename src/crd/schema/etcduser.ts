@@ -74,7 +74,7 @@ const userStatusSchema = object(
       }),
     ),
     login: Type.Optional(openEnum<LoginMethod>('Certificate or Password.')),
-    username: Type.Optional(text('Name of the user in etcd, as the Secret has it.', { maxLength: 256 })),
+    username: Type.Optional(text('Name of the user in etcd, as the Secret has it.', { maxLength: 272 })),
     originalUID: Type.Optional(
       text('After a restore by a backup tool: the UID of the earlier EtcdUser whose login this one continues.', {
         maxLength: 36,
@@ -94,7 +94,11 @@ const userStatusSchema = object(
     certificates: Type.Optional(
       list(
         'The certificates of the Secret that still work, also replaced ones: a process that reads its files once uses the one of its start.',
-        object('A certificate that the Secret has, or has had.', issuedCertificateFields),
+        object('A certificate that the Secret has, or has had.', {
+          ...issuedCertificateFields,
+          issuer: text('The CA that has issued it.', { maxLength: 4096 }),
+          username: text('The user in etcd that the Secret had beside it.', { maxLength: 272 }),
+        }),
         maxRememberedCertificates,
       ),
     ),
