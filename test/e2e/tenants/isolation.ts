@@ -1,8 +1,16 @@
 // Two tenants share a cluster. Each has only its Secret and etcdctl, and tries all that
 // test/support/tenants/attempts.ts lists.
+import { grantsConfigMapName, grantsKey, loginOverlapMs, readGrants } from '../../../src/crd/helpers/grants.ts';
 import { etcdUsers } from '../../../src/crd/kinds.ts';
 import { annotations } from '../../../src/crd/labels.ts';
-import { applyCluster, waitUntilSettled, untilCluster, type ClusterSpecInput } from '../../support/e2e/etcdcluster.ts';
+import { configMapKind } from '../../../src/kube/objects.ts';
+import {
+  applyCluster,
+  getCluster,
+  waitUntilSettled,
+  untilCluster,
+  type ClusterSpecInput,
+} from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { namespaces, secretKind } from '../../support/e2e/kinds.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
@@ -16,6 +24,7 @@ import {
   expectMatch,
   tenantClientOf,
   secretOfUser,
+  prefixOf,
   requireTLS,
   authDelegatingTo,
   runShell,
@@ -23,6 +32,7 @@ import {
   untilRefused,
   tryWrite,
   expectCanWrite,
+  type ObjectRef,
   type TenantClient,
 } from '../../support/tenants/scenario.ts';
 
@@ -51,6 +61,7 @@ export const tenants: Scenario = {
     for (const tenant of [certificate, password]) await connects(run, tenant);
 
     const replaced = [await replacePassword(run, password), await replaceCertificate(run, certificate)];
+    await deletedLoginStaysEnded(run);
     await leavesWhilePaused(run, spec, otherCertificate);
     await expectCanWrite(otherPassword);
     await run.api.delete(namespaces, { name: shop });
@@ -135,6 +146,41 @@ async function replaceCertificate(run: ScenarioRun, former: TenantClient): Promi
   await run.api.delete(secretKind, { namespace: former.namespace, name: `${former.name}-etcd` });
   return replacement(run, former, 'tls.key');
 }
+
+/** In the namespace of the cluster, where an EtcdUser that is applied again has the same object name and keys. */
+async function deletedLoginStaysEnded(run: ScenarioRun): Promise<void> {
+  const at = { namespace: run.namespace, name: 'app' };
+  const spec = { permissions: [{ access: 'ReadWrite', prefix: prefixOf(run.namespace) }] };
+  await applyUser(run, at, spec);
+  const first = await tenantClientOf(run, at);
+  expectMatch(await runShell(run, `etcdc replace-login app -n ${run.namespace} --yes --wait`), /one more hour/);
+  const second = await replacement(run, first, 'tls.key');
+  await endOverlap(run, at);
+  await untilRefused(first);
+  await expectCanWrite(second);
+  const { status } = await getCluster(run, 'etcd');
+  assertInvariant(status?.revocation === undefined, 'the end of a replaced certificate restarts members');
+
+  await run.api.delete(etcdUsers, at);
+  await applyUser(run, at, spec);
+  await expectCanWrite(await tenantClientOf(run, at));
+  for (const each of [first, second]) expectMatch(await tryWrite(each), /permission denied/);
+  run.logProgress('no certificate of the deleted EtcdUser works for the one that is applied again');
+}
+
+/** Moves the start of the hour in which a former login works into the past. */
+const endOverlap = (run: ScenarioRun, at: ObjectRef): Promise<unknown> =>
+  until('the hour of the former login to begin', async () => {
+    const name = { namespace: run.namespace, name: grantsConfigMapName('etcd') };
+    const stored = readGrants(await run.api.get(configMapKind, name));
+    const own = stored.grants.find((grant) => grant.namespace === at.namespace && grant.name === at.name);
+    if (own?.given?.shownAt === undefined) return { seen: JSON.stringify(own) };
+    const ended = { ...own, given: { ...own.given, shownAt: own.given.shownAt - loginOverlapMs } };
+    const grants = stored.grants.map((grant) => (grant === own ? ended : grant));
+    return {
+      is: await run.api.patch(configMapKind, name, { data: { [grantsKey]: JSON.stringify({ ...stored, grants }) } }),
+    };
+  });
 
 async function leavesWhilePaused(run: ScenarioRun, spec: ClusterSpecInput, tenant: TenantClient): Promise<void> {
   const name = `${tenant.namespace}/${tenant.name}`;
