@@ -98,6 +98,7 @@ const clusterStepEffects: {
   NoteGrants: (_, w) => w,
   CreateSeed: (_, w) => w,
   OwnSeed: (_, w) => w,
+  DeleteSeed: (_, w) => w,
   // NetworkPolicies are not simulated.
   ApplyNetworkPolicy: (_, w) => w,
   DeleteNetworkPolicy: (_, w) => w,
@@ -149,6 +150,7 @@ type ClusterStepKind =
   | 'NoteGrants'
   | 'CreateSeed'
   | 'OwnSeed'
+  | 'DeleteSeed'
   | 'NoteAuth'
   | 'ApplyNetworkPolicy'
   | 'DeleteNetworkPolicy'

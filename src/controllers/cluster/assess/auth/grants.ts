@@ -4,7 +4,6 @@ import { usernamesOf } from '../../../../crd/helpers/accounts.ts';
 import type { GrantedState, Grant } from '../../../../crd/helpers/grants.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import type { GrantFacts } from '../../observed/auth/grants.ts';
 import { planCredentials, type AccountChange } from './account-credentials.ts';
 import { permissionChanges, permissionsAllowed, permissionsFound, permissionsKept } from './account-permissions.ts';
 import {
@@ -19,6 +18,7 @@ import {
   type AccountInputs,
 } from './accounts.ts';
 import { isAuthOn, isBetween34And35 } from './auth.ts';
+import { usableSeedUID } from './seed.ts';
 import { latchedClusterID } from '../identity.ts';
 import { isHealthy, isVoter } from '../members.ts';
 import { currentTLS } from '../tls/tls.ts';
@@ -145,7 +145,7 @@ interface GrantContext {
 }
 
 function grantContextOf(o: AccountInputs): GrantContext {
-  const { notes, seed } = o.grants ?? {};
+  const { notes } = o.grants ?? {};
   const isOn = isAuthOn(o);
   const canAddUsers = isOn && voterForAuthCalls(o)?.isSecure === true && !isBetween34And35(o);
   // Only the grants ConfigMap records that a password is set, so none is set while its writes are refused.
@@ -154,13 +154,13 @@ function grantContextOf(o: AccountInputs): GrantContext {
     isOn,
     areRecordsValid: isOn && notes?.clusterID === latchedClusterID(o),
     canAddUsers,
-    seed: canSet ? usableSeedUID(seed) : undefined,
+    seed: canSet ? usableSeedUID(o) : undefined,
   };
 }
 
-/** The UID of the Secret from which the passwords of EtcdUsers are derived. Undefined if it is missing or unusable. */
-const usableSeedUID = (seed: GrantFacts['seed']): string | undefined =>
-  typeof seed === 'object' && seed.isUsable ? seed.uid : undefined;
+/** Whether the grants ConfigMap says that this etcd cluster has got the account as it should be. */
+export const isGivenInThisCluster = (o: AccountInputs, account: KnownAccount): boolean =>
+  recordedCredentialsOf(account, grantContextOf(o)).given !== undefined;
 
 /**
  * Whether an account can get new permissions: it is recorded without a name conflict, and its EtcdUser is valid and not

@@ -152,6 +152,7 @@ async function listUsers(
     users,
     listed,
     ...(skipped.length === 0 ? {} : { skipped }),
+    ...(answered.length === lists.length ? {} : { hasListFailed: true }),
     ...(migrated.length === 0 ? {} : { migrated }),
   };
 }

@@ -4,6 +4,7 @@ import { accountUIDOf, resolveUserAccess, type UserAccess } from '../../../../cr
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../../../crd/schema/etcduser.ts';
 import { grantsConfigMapName, readGrants, passwordSeedKey, type Grants } from '../../../../crd/helpers/grants.ts';
+import { labels } from '../../../../crd/labels.ts';
 import type { AuthEntry } from '../../../../etcd/auth.ts';
 import type { ConfigMap, KubeObject, Secret } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
@@ -29,6 +30,8 @@ export interface ListedUsers {
   readonly listed: readonly string[] | 'all';
   /** Namespaces that are left out of `listed`, because their EtcdUsers take too many bytes. */
   readonly skipped?: readonly string[];
+  /** Kubernetes has not answered for a namespace that the operator watches. */
+  readonly hasListFailed?: true;
 }
 
 export interface EtcdUserFacts {
@@ -70,6 +73,8 @@ export interface StoredGrants extends Grants, OwnedObject {}
 /** The Secret with the seed from which the passwords of EtcdUsers are derived. */
 export interface SeedFacts extends OwnedObject {
   readonly isUsable: boolean;
+  /** The EtcdCluster that has used it last. Absent if somebody else has written the Secret. */
+  readonly clusterUID?: string;
 }
 
 /** Extracts what decisions need to know of an EtcdUser, with the access that it requests from this cluster. */
@@ -106,10 +111,12 @@ const minSeedLength = 44;
 /**
  * The ownership of the Secret from which the passwords of EtcdUsers are derived, and whether its seed is long enough.
  */
-export const seedFacts = (secret: Secret): SeedFacts => ({
-  ...ownershipOf(secret),
-  isUsable: (secret.data?.[passwordSeedKey] ?? '').length >= minSeedLength,
-});
+export const seedFacts = (secret: Secret): SeedFacts =>
+  withoutUndefined<SeedFacts>({
+    ...ownershipOf(secret),
+    isUsable: (secret.data?.[passwordSeedKey] ?? '').length >= minSeedLength,
+    clusterUID: secret.metadata?.labels?.[labels.clusterUID],
+  });
 
 /** Undefined if the grants ConfigMap does not exist. */
 export function findStoredGrants(cluster: string, configMaps: readonly ConfigMap[]): StoredGrants | undefined {

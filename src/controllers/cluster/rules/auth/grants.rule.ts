@@ -3,6 +3,8 @@
 // spec.
 // Why the rule is a quiet one, and why the name of a role identifies its EtcdUser: docs/decisions/0030-etcdusers.md
 import { grantsKey, grantsConfigMapName, passwordSeedSecretName, type Grant } from '../../../../crd/helpers/grants.ts';
+import { retainsCredentials } from '../../../../crd/helpers/kept-credentials.ts';
+import { labels } from '../../../../crd/labels.ts';
 import type { ObjectMeta } from '../../../../kube/objects.ts';
 import { deepEqual } from '../../../../values/deep-equal.ts';
 import { formatShortList, quoteIfUnusual } from '../../../../values/sentence.ts';
@@ -14,6 +16,7 @@ import {
   planAccountWork,
   type AccountWork,
 } from '../../assess/auth/grants.ts';
+import { isSeedOfCluster, usableSeedUID } from '../../assess/auth/seed.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import type { OwnedObject } from '../../observed/auth/grants.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -94,18 +97,26 @@ function recordGrantsSteps(o: Observed, batch: readonly AccountWork[]): readonly
   return isCurrent ? [] : [{ kind: 'NoteGrants', notes: object, uid: stored.uid }];
 }
 
-/** The step that creates the Secret with the password seed when it is needed, or updates its owners. */
+/**
+ * The step that creates the Secret with the password seed when it is needed, deletes one that this cluster does not
+ * inherit, or updates its owners. It has none if it is to outlive the EtcdCluster.
+ */
 function seedSecretSteps(o: Observed): readonly GrantStep[] {
   const found = o.grants?.seed;
   if (found === undefined) return [];
-  const metadata = grantObjectMetadata(o, passwordSeedSecretName);
+  const isRetained = retainsCredentials(o.cluster);
+  const owned = grantObjectMetadata(o, passwordSeedSecretName);
+  const metadata = isRetained ? { ...owned, ownerReferences: [] } : owned;
   if (found === 'absent') {
     const isNeeded = planAccountWork(o).some(({ after }) => after?.login === 'Password' && after.taken === undefined);
     return isNeeded ? [{ kind: 'CreateSeed', metadata }] : [];
   }
+  if (isSeedOfCluster(o, found) === false) return [{ kind: 'DeleteSeed', uid: found.uid }];
+  const { uid } = clusterName(o);
+  const isCurrent = found.clusterUID === uid && (isRetained ? found.owners.length === 0 : hasOwners(found, metadata));
+  if (isCurrent || usableSeedUID(o) === undefined) return [];
   const { ownerReferences = [] } = metadata;
-  const isCurrent = !found.isUsable || hasOwners(found, metadata);
-  return isCurrent ? [] : [{ kind: 'OwnSeed', metadata: { uid: found.uid, ownerReferences } }];
+  return [{ kind: 'OwnSeed', metadata: { uid: found.uid, labels: { [labels.clusterUID]: uid }, ownerReferences } }];
 }
 
 /**

@@ -26,7 +26,8 @@ export type GrantStep =
   /** Creates the grants ConfigMap, or replaces the one with this UID. */
   | { readonly kind: 'NoteGrants'; readonly notes: ConfigMap; readonly uid?: string }
   | { readonly kind: 'CreateSeed'; readonly metadata: ObjectMeta }
-  | { readonly kind: 'OwnSeed'; readonly metadata: Pick<ObjectMeta, 'uid' | 'ownerReferences'> };
+  | { readonly kind: 'OwnSeed'; readonly metadata: Pick<ObjectMeta, 'uid' | 'labels' | 'ownerReferences'> }
+  | { readonly kind: 'DeleteSeed'; readonly uid: string };
 
 export const grantSteps: StepDefinitions<GrantStep> = {
   ChangeAccount: {
@@ -60,7 +61,14 @@ export const grantSteps: StepDefinitions<GrantStep> = {
   OwnSeed: {
     execute: ({ kube }, o, { metadata }) =>
       kube.patch(secretKind, namespacedName(o, passwordSeedSecretName(clusterName(o).name)), { metadata }),
-    describe: () => 'makes the PVCs owners of the Secret from which the passwords of EtcdUsers follow',
+    describe: () => 'updates the owners of the Secret from which the passwords of EtcdUsers follow',
+    target: () => sharedStepTargets.seed,
+  },
+  DeleteSeed: {
+    execute: ({ kube }, o, { uid }) =>
+      kube.delete(secretKind, namespacedName(o, passwordSeedSecretName(clusterName(o).name)), uid),
+    describe: () => 'deletes the Secret from which the passwords of an earlier cluster with this name follow',
+    isFinal: () => true,
     target: () => sharedStepTargets.seed,
   },
 };
