@@ -4083,6 +4083,9 @@ spec:
                     enabled:
                       type: boolean
                       description: "Authentication is on: each client needs a user."
+                    correcting:
+                      type: boolean
+                      description: Members get no clients yet, because the operator still corrects the users of their restored data.
                   required:
                     - enabled
                 revocation:

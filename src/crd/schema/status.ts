@@ -156,6 +156,9 @@ const authStatusSchema = object(
   'Authentication in etcd. Absent while the operator cannot see it: this needs client TLS.',
   {
     enabled: flag('Authentication is on: each client needs a user.'),
+    correcting: Type.Optional(
+      flag('Members get no clients yet, because the operator still corrects the users of their restored data.'),
+    ),
   },
 );
 

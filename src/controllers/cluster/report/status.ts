@@ -8,6 +8,7 @@ import { sinceOrNow, parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { activeVoterCount } from '../assess/announcement.ts';
 import { awaitsAuth, isAuthOn } from '../assess/auth/auth.ts';
+import { awaitsCorrectedUsers } from '../assess/auth/correction.ts';
 import { tenantsStatus } from '../assess/auth/tenants.ts';
 import {
   areFirstMembersFinal,
@@ -261,8 +262,9 @@ function smallestVolumeSize(o: Observed): string | undefined {
  */
 function authStatus(o: Observed): EtcdClusterStatus['auth'] {
   if (latchedClusterID(o) === undefined || awaitsAuth(o)) return undefined;
-  if (o.auth !== undefined) return { enabled: isAuthOn(o) };
-  if (o.members.some(({ answer }) => answer.asksForUser === true)) return { enabled: true };
+  const correction = awaitsCorrectedUsers(o) ? { correcting: true } : {};
+  if (o.auth !== undefined) return { enabled: isAuthOn(o), ...correction };
+  if (o.members.some(({ answer }) => answer.asksForUser === true)) return { enabled: true, ...correction };
   // Without https, nothing would correct a stale value.
   return tlsInEffect(o).some(({ client }) => client !== 'Off') ? o.cluster.status?.auth : undefined;
 }

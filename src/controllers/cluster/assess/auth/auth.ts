@@ -38,7 +38,7 @@ import {
   type UserWithSecret,
 } from './passwords.ts';
 
-type AuthStateInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes'>;
+type AuthStateInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes' | 'grants'>;
 
 /** The auth entry that stands for "authentication is enabled in etcd". */
 const enabledEntry: AuthEntry = { kind: 'Enabled' };
@@ -264,16 +264,26 @@ export function isBetween34And35(o: Pick<Observed, 'members'>): boolean {
 }
 
 /**
- * Whether clients are kept out until authentication is on. Only in a new cluster that no client has ever reached, and
- * not if members must first restart with TLS.
+ * Whether clients are kept out until authentication is on. Only in a new cluster that no client has ever reached, or
+ * after a restore that has turned it off, and not if members must first restart with TLS.
  */
 export function awaitsAuth(o: AuthStateInputs): boolean {
   const { auth, history = [], plan } = o.cluster.status ?? {};
   const wasSettled = [plan, ...history].some((each) => each?.kind === 'Settled');
-  const isOpen = wasSettled || auth !== undefined || o.members.some(({ pod }) => pod?.inQuorum === true);
+  const isOpen =
+    (wasSettled && !hadAuthBeforeRecovery(o)) ||
+    auth !== undefined ||
+    o.members.some(({ pod }) => pod?.inQuorum === true);
   const lacksTLS = o.members.some(({ pod }) => pod !== undefined && (pod.tls?.client ?? 'Off') === 'Off');
   return wantsAuth(o) && !isAuthOn(o) && !isOpen && !lacksTLS;
 }
+
+/** Whether etcd has answered since its data was replaced, and the data before had authentication on. */
+const hadAuthBeforeRecovery = (o: AuthStateInputs): boolean =>
+  o.auth !== undefined &&
+  (o.cluster.status?.recoveries ?? []).length > 0 &&
+  (includesEntry(currentAuthRecord(o).made, enabledEntry) ||
+    (o.grants?.notes?.grants ?? []).some(({ given, earlier }) => (given ?? earlier) !== undefined));
 
 /** Whether the operator has work with etcd users: the spec has `auth`, or something of an earlier one is left. */
 export const hasUsers = (o: AuthStateInputs): boolean =>

@@ -11,6 +11,7 @@ import type { Observed } from '../../observed/observed.ts';
 import type { PodFacts } from '../../observed/pod.ts';
 import { timer, type Timer, timerStartedAt } from '../../observed/timers.ts';
 import { awaitsAuth } from '../auth/auth.ts';
+import { awaitsCorrectedUsers } from '../auth/correction.ts';
 import { isForOperatorOnly } from '../auth/login.ts';
 import { isRecovering, openIncidentOf } from '../degraded/incidents.ts';
 import { isKeptFromClients } from '../degraded/mitigation.ts';
@@ -151,7 +152,7 @@ function purposeOfClosedGate(o: Observed, m: ObservedMember, pod: PodFacts): Pur
   if (isRecent(pod.stoppingSince) && isToStop) return 'stop';
   if (isRecent(pod.withdrawnAt)) return 'defragmentation';
   if (m.latch.data === 'Differs') return 'data';
-  if (awaitsAuth(o) || isForOperatorOnly(o, m)) return 'authentication';
+  if (awaitsAuth(o) || isForOperatorOnly(o, m) || awaitsCorrectedUsers(o)) return 'authentication';
   return isGateHeldForComparison(o, m) && !isComparisonOverdue(o, m) ? 'comparison' : undefined;
 }
 

@@ -17,6 +17,7 @@ import {
   wantsAuth,
   type AuthChanges,
 } from '../../assess/auth/auth.ts';
+import { awaitsCorrectedUsers } from '../../assess/auth/correction.ts';
 import { isOperatorPasswordSet, needsOperatorPassword } from '../../assess/auth/login.ts';
 import { managedListChanges } from '../../assess/auth/managed-list.ts';
 import { isHealthy, isVoter } from '../../assess/members.ts';
@@ -33,7 +34,7 @@ export const authenticationRule: Rule = {
   does: 'Creates users and roles in etcd, sets passwords, and then turns authentication on or off.',
   avoids: 'An application or the operator loses its access to etcd, or a password crosses the network in plain text.',
   decide(o) {
-    if (!hasUsers(o)) return undefined;
+    if (!hasUsers(o)) return waitForCorrection(o);
     const via = memberForAuthCalls(o);
     if (o.auth === undefined || via === undefined)
       return waitForAuthentication('etcd does not answer questions about its users yet.');
@@ -45,7 +46,8 @@ export const authenticationRule: Rule = {
       reconcileUsersAndRoles(o, via) ??
       opening ??
       stallOnMissingPasswords(o) ??
-      enableAuthentication(o, via)
+      enableAuthentication(o, via) ??
+      waitForCorrection(o)
     );
   },
 };
@@ -63,6 +65,12 @@ const hasClientTLS = (m: Observed['members'][number]): boolean => currentTLS(m).
 
 const waitForAuthentication = (message: string): RuleVerdict =>
   wait('WaitingForAuthentication', message, { next: 'The operator continues by itself.' });
+
+/** Says why restored members get no clients while the quiet rule `grants` corrects the accounts of EtcdUsers. */
+const waitForCorrection = (o: Observed): RuleVerdict | undefined =>
+  awaitsCorrectedUsers(o)
+    ? waitForAuthentication('Members get no clients until the operator has corrected the users of the restored data.')
+    : undefined;
 
 /** Disables authentication when the spec asks for that, once no tenant is left. */
 function disableAuthentication(o: Observed, via: string): RuleVerdict | undefined {

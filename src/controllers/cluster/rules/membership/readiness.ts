@@ -2,6 +2,7 @@
 import { quorumSize } from '../../../../etcd/quorum.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { awaitsAuth } from '../../assess/auth/auth.ts';
+import { awaitsCorrectedUsers } from '../../assess/auth/correction.ts';
 import { isForOperatorOnly } from '../../assess/auth/login.ts';
 import { votersWithRightData } from '../../assess/integrity/comparison.ts';
 import { isConnected } from '../../assess/connections.ts';
@@ -116,6 +117,7 @@ function gateOfUnverifiedMember(o: Observed, m: ObservedMember): ReadinessGate |
   if (!isLatched(m)) return closedGate('NotRecorded', 'The operator has not recorded the member on its PVC yet.');
   if (awaitsAuth(o)) return awaitingAuthGate;
   if (isForOperatorOnly(o, m)) return operatorOnlyGate;
+  if (m.pod?.inQuorum !== true && awaitsCorrectedUsers(o)) return uncorrectedUsersGate;
   // Equal hashes open the gate even without their note on the PVC, which Kubernetes can refuse.
   const isHeld = isGateHeldForComparison(o, m) && !votersWithRightData(o).includes(m);
   return isHeld || m.latch.data === 'Differs' ? notComparedGate : undefined;
@@ -126,6 +128,10 @@ const gateOfDegradedMember = (o: Observed, m: ObservedMember): ReadinessGate | u
   isKeptFromClients(o, m) ? closedGate(degradedReason, `The member ${describeIncident(o, m) ?? ''}.`) : undefined;
 
 const awaitingAuthGate = closedGate('NoAuthentication', 'Clients are let in after authentication is on.');
+const uncorrectedUsersGate = closedGate(
+  'UsersNotCorrected',
+  'Clients are let in after the users of the restored data are corrected.',
+);
 const operatorOnlyGate = closedGate(
   'AsksForCertificate',
   'The member asks clients for a certificate until it restarts.',
