@@ -127,6 +127,8 @@ export const annotations = {
   ownCA: `${group}/own-ca`,
   /** On the Secret of a CA: the digest of the CA that a person has supplied last. */
   suppliedCA: `${group}/supplied-ca`,
+  /** On the Secret of the client CA: `Present` or `Former` while other namespaces can have its certificates. */
+  tenants: `${group}/tenants`,
   /** On the Secret of a CA, and on the ConfigMap with the CAs: why the operator has replaced a supplied CA. */
   refusedCA: `${group}/refused-ca`,
   /** On the Secret of a CA: until when members trust the former CAs. */

@@ -6,6 +6,7 @@ import {
   withCertificate,
   type NotedCertificate,
 } from '../../crd/helpers/issued-certificates.ts';
+import { wantedTenantsNote } from '../../crd/helpers/tenants.ts';
 import { annotations } from '../../crd/labels.ts';
 import { certificateBackdateMs } from '../../pki/authority.ts';
 import { hash } from '../../values/hash.ts';
@@ -20,6 +21,7 @@ type Notes = Readonly<Record<string, string>>;
 export const wantedAuthorityNotes = (o: ObservedCertificates): Notes => ({
   [annotations.clientCertificates]: serializeClientCertificates(clientCertificatesOf(o)),
   [annotations.rotationRequested]: isRequestedRotationOpen(o) ? rfc3339(o.rotationAskedAt ?? 0) : '',
+  [annotations.tenants]: wantedTenantsNote(o.cluster, o.authorities.client.notes[annotations.tenants]),
 });
 
 export const hasAuthorityNotes = (o: ObservedCertificates): boolean =>

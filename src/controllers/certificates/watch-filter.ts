@@ -1,6 +1,7 @@
 // Filters the watch events of EtcdClusters for the changes that matter to certificates. The status is written before
 // each step, and each reconcile of certificates reads a dozen objects.
 // Danger avoided: a CA rotation, or the repair of a deleted Secret, waits five minutes for the next periodic reconcile.
+import { wantedTenantsNote } from '../../crd/helpers/tenants.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { hash } from '../../values/hash.ts';
@@ -62,6 +63,7 @@ function fingerprintOf(cluster: EtcdCluster): string {
     endpoint,
     formerDomains,
     credentials,
+    wantedTenantsNote(cluster),
     stageOf(cluster),
   ]);
 }

@@ -8,9 +8,22 @@ const hasDelegations = ({ auth }: EtcdClusterSpec): boolean => (auth?.delegation
  * Whether members can start only on data with authentication on, because the cluster has or had tenants. After the last
  * tenant, only the spec can turn authentication off.
  */
-export function needsAuthInData({ spec, status }: EtcdCluster): boolean {
-  const tenants = status?.tenants;
+export function needsAuthInData({ spec, status }: EtcdCluster, tenants = status?.tenants): boolean {
   return hasDelegations(spec) || (tenants !== undefined && (tenants.present || spec.auth?.enabled === true));
+}
+
+/** What the Secret of the client CA says about tenants. It can outlive `status.tenants`, as their certificates do. */
+export type TenantsNote = 'Present' | 'Former' | 'None';
+
+/** An unknown text counts as tenants. */
+export const parseTenantsNote = (text = ''): TenantsNote =>
+  text === '' ? 'None' : text === 'Former' ? text : 'Present';
+
+/** The note that the Secret is to have. Until the cluster has an ID, the status follows the note that is there. */
+export function wantedTenantsNote({ status }: EtcdCluster, found = ''): string {
+  if (status?.clusterID === undefined) return found;
+  if (status.tenants === undefined) return '';
+  return status.tenants.present ? 'Present' : 'Former';
 }
 
 /**

@@ -49,6 +49,7 @@ import {
   type LabelledObjects,
 } from './kube.ts';
 import { observeOperatorSecret } from './auth/login.ts';
+import { observeTenantsNote } from './auth/tenants.ts';
 import { observeWatches } from './auth/watches.ts';
 import { observeNetworkPolicy } from './network-policy.ts';
 import { observePanics, withPanics } from './panics.ts';
@@ -128,6 +129,7 @@ export async function observeCluster(
     const observed = {
       ...compared,
       ...(grants && { grants }),
+      ...(await observeTenantsNote(sources.kube, compared)),
       ...collectorCA,
       ...policy,
       ...left,

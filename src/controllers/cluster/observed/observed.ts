@@ -1,5 +1,6 @@
 // One observation of a cluster: everything that a decision can use. It is frozen, and it can be saved as JSON.
 import type { PublishedHistory } from '../../../crd/helpers/published-history.ts';
+import type { TenantsNote } from '../../../crd/helpers/tenants.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import type { DisruptionBudgetObject, Service } from '../../../kube/objects.ts';
 import type { OperatorSettings } from '../../../process/settings.ts';
@@ -76,6 +77,8 @@ export interface Observed extends ClockReading {
   readonly collectorCA?: { readonly name: string; readonly at: number; readonly isUsable: boolean };
   /** Absent for a cluster that has nothing to do with EtcdUsers. */
   readonly grants?: GrantFacts;
+  /** Only until the status has its first cluster ID. */
+  readonly tenantsNote?: TenantsNote;
   /** Only while a revocation waits for the restart of members. */
   readonly watches?: WatchFacts;
   readonly services: readonly Service[];

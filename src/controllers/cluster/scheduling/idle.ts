@@ -67,6 +67,7 @@ const watchedFields: Readonly<Record<keyof Observed, boolean>> = {
   isNamespaceEnding: false,
   leftByCheck: false,
   login: true,
+  tenantsNote: false,
   lookups: false,
   members: true,
   membership: true,

@@ -18,11 +18,14 @@ export function namespacesOfTenants(o: Observed): readonly string[] {
 
 /**
  * The next `status.tenants`: whether other namespaces have etcd accounts, and since when. Kept until the CA of the last
- * tenant is no longer trusted. Nothing else remembers that a certificate has left the namespace.
+ * tenant is no longer trusted. A new EtcdCluster takes it from the Secret of the client CA that it finds.
  */
 export function tenantsStatus(o: Observed): EtcdClusterStatus['tenants'] {
+  const { tenantsNote: note } = o;
   const before = o.cluster.status?.tenants;
-  const present = namespacesOfTenants(o).length > 0;
+  const present = namespacesOfTenants(o).length > 0 || note === 'Present';
+  if (note === 'None' && !present) return undefined;
+  if (note === 'Former' && before === undefined) return { present, sinceTime: rfc3339(o.now) };
   if (present !== (before?.present ?? false)) return { present, sinceTime: rfc3339(o.now) };
   if (before === undefined || present) return before;
   return (o.certificates?.trustingSince ?? 0) > parseTimeMs(before.sinceTime) ? undefined : before;

@@ -51,7 +51,7 @@ function requestedRestoreAdvice(
   if (reason === 'SnapshotUnclear') return ambiguousRestoreAdvice(restore);
   if (reason === 'MomentNotCovered') return uncoveredTargetAdvice(o, restore);
   if (reason === 'SnapshotLacksAuth')
-    return 'Use a later snapshot, or restore into a new cluster without `auth.delegations`.';
+    return 'Use a later snapshot, or restore into a cluster with another name and without `auth.delegations`.';
   const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';
   return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? destinationEditAdvice(o) : ''}`.trim();
 }

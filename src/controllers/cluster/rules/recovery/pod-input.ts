@@ -5,6 +5,7 @@ import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
 import { durationMs } from '../../../../values/duration.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { backupSizeThatGrows } from '../../assess/storage/growth.ts';
+import { tenantsStatus } from '../../assess/auth/tenants.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { fitToMember } from '../../assess/member-fit.ts';
 import { wantedTLS } from '../../assess/tls/tls.ts';
@@ -30,7 +31,8 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
   const spec = fitToMember(o, m, provenSpecOf(o));
   const { recoveries = [], highestRaftIndex: replacedIndex, highestRevision } = o.cluster.status ?? {};
   const replaced = recoveries.length;
-  const place = { member: m.name, peerURL: m.peerURL, replaced, replacedIndex, needsAuth: needsAuthInData(o.cluster) };
+  const needsAuth = needsAuthInData(o.cluster, tenantsStatus(o));
+  const place = { member: m.name, peerURL: m.peerURL, replaced, replacedIndex, needsAuth };
   const input = {
     cluster,
     spec,
