@@ -291,6 +291,17 @@ test/unit/controllers/cluster/loop/auth/grants-passwords.test.ts:
   - a replaced password of an EtcdUser never returns
   - a new etcd cluster gets the passwords of EtcdUsers again
   - no password follows from a seed that anybody can guess
+test/unit/controllers/user/ended-logins.test.ts:
+  - the certificate of a deleted EtcdUser never works again
+  - a replaced certificate ends after an hour
+  - no status brings back the name of a deleted EtcdUser
+test/unit/controllers/user/lost-cluster.test.ts:
+  - the password seed outlives a cluster that has a store
+  - no password of an earlier cluster works in one with other data
+  - a recovered cluster knows that tenants can have certificates
+test/unit/controllers/cluster/loop/auth/recovered-users.test.ts:
+  - a restored member gets clients only after its users are corrected
+  - a restore in place of data without authentication lets no client in before it is on
 test/unit/controllers/cluster/rules/auth/grants.test.ts:
   - no user of an EtcdUser is added over http, or between 3.4 and 3.5
 test/unit/controllers/cluster/loop/versions/image-check.test.ts:

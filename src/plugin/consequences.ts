@@ -58,7 +58,7 @@ export function newLoginConsequence({ metadata, spec, status }: EtcdUser): Conse
   const login = status?.login === 'Password' ? 'password' : 'certificate';
   return disrupting(
     login === 'certificate' && spec.name !== undefined
-      ? `${user} gets a new certificate. The old one works until it expires, because spec.name fixes its name. To end it, remove or change spec.name.`
+      ? `${user} gets a new certificate. The old one works until it expires, because spec.name fixes its name. To end it, remove spec.name first.`
       : `${user} gets a new ${login}. The old one works for one more hour.`,
   );
 }

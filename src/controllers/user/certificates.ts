@@ -61,6 +61,6 @@ export function renewalEventOf(
   return {
     type: 'Normal',
     reason: 'CertificateIssued',
-    message: `Secret ${clipText(binding?.name ?? '')} has a new certificate. The replaced one works until ${replaced.expiryTime}: restart applications that read it only once before then.`,
+    message: `Secret ${clipText(binding?.name ?? '', 50)} has a new certificate. Applications that read it only at their start must restart before the replaced one ends at ${replaced.expiryTime}.`,
   };
 }

@@ -96,9 +96,13 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
     test('a user with a certificate has no password that anybody can log in with', async () => {
       await addUser(env, 'prod/app', { permissions });
       await converge();
-      expect((await grantOf(env, 'prod/app'))?.given).toBeDefined();
+      const username = (await grantOf(env, 'prod/app'))?.given?.current.username ?? '';
+      expect(await all.etcd.authentication(at, { users: [], userPrefixes: ['app_'], roles: [] })).toContainEqual({
+        kind: 'User',
+        user: username,
+      });
       if (all.accepts === undefined) return;
-      expect([await all.accepts('app', ''), await all.accepts('app', 'any')]).toEqual([false, false]);
+      expect([await all.accepts(username, ''), await all.accepts(username, 'any')]).toEqual([false, false]);
     });
 
     test('a user with a password has the one that follows from the seed', async () => {
@@ -158,7 +162,7 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
       for (const { metadata } of (await kube.list(etcdUsers, {})).items)
         env.others.remove(etcdUsers, { namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' });
       await converge();
-      const left = await all.etcd.authentication(at, { users: ['app', 'web'], roles: [] });
+      const left = await all.etcd.authentication(at, { users: [], userPrefixes: ['app', 'web', 'team-'], roles: [] });
       expect(
         left.filter((each) => 'user' in each || ('role' in each && parseAccountRole(each.role) !== undefined)),
       ).toEqual([]);

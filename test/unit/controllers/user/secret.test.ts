@@ -74,7 +74,7 @@ describe('with a certificate', () => {
     b.env.now += 2 * day;
     expect(await b.settle()).toBe(works);
     expect((await b.status()).certificateExpiryTime).toBe(rfc3339(b.env.now + 90 * day));
-    expect(b.events.map(({ reason }) => reason)).toEqual(['LoginWorks']);
+    expect(b.events.map(({ reason }) => reason)).toEqual(['LoginWorks', 'CertificateIssued']);
   });
 
   test.each([

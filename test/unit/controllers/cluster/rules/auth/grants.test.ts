@@ -100,7 +100,12 @@ testRuleTable(grantsRule, {
 test('a user with a certificate has no password, and gets its role last', () => {
   expect(grantsRule.decide(seen(baseGrant, []))).toMatchObject({
     steps: [
-      { changes: whole.with(2, { kind: 'User', user: 'web', hasNoPassword: true }).map((entry) => ({ entry })) },
+      {
+        changes: whole
+          .with(2, { kind: 'User', user: 'web_u1', hasNoPassword: true })
+          .with(3, { kind: 'UserRole', user: 'web_u1', role })
+          .map((entry) => ({ entry })),
+      },
       {},
     ],
   });
