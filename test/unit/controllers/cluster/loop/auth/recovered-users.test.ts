@@ -108,7 +108,7 @@ async function lostAndRecovered(env: TestEnv, changes: SpecChanges = {}): Promis
 async function restoredInPlace(env: TestEnv): Promise<void> {
   const clusterID = (await env.cluster()).status?.clusterID ?? '';
   await createOperation(env, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
-  await reconcileUntil(env, loopOf(env), async () => (await env.cluster()).status?.clusterID === undefined);
+  await reconcileUntil(env, loopOf(env), async () => !(await hasClients(env)));
 }
 
 const hasClients = async (env: TestEnv): Promise<boolean> =>
