@@ -51,8 +51,7 @@ export function planCredentials(account: KnownAccount, context: CredentialContex
   const isSet = (login: Login) =>
     hasAccountRole(account, login.username) &&
     (passwordOfLogin(login) === undefined || [given?.current, given?.previous].some((each) => deepEqual(each, login)));
-  const works = (login: Login | undefined): login is Login =>
-    login !== undefined &&
+  const works = (login: Login): boolean =>
     !conflictingUsersOf(account).includes(login.username) &&
     (isSet(login) || (isOfSeed(login, seed) && (isOpen || hasAccountRole(account, login.username))));
   const wanted = wantedRotationState(account, context);
@@ -62,11 +61,11 @@ export function planCredentials(account: KnownAccount, context: CredentialContex
   }
   const { replacements, current, previous } = wanted;
   if (!works(current)) return { changes: removeUsersExcept(account, [current, previous]) };
-  const kept = [current, previous].filter(works);
+  const kept = previous !== undefined && works(previous) ? [current, previous] : [current];
   const setting = kept.filter((login) => !isSet(login)).flatMap((login) => createLogin(account, login));
   return {
     changes: [...setting, ...removeUsersExcept(account, kept)],
-    rotation: works(previous) ? wanted : { replacements, current },
+    rotation: kept.length > 1 ? wanted : { replacements, current },
   };
 }
 
