@@ -58,9 +58,12 @@ export function renewalEventOf(
   const replaced = replacedCertificatesOf(certificates).at(-1);
   if (replaced === undefined || certificates.at(-1)?.issueTime === before?.certificates?.at(-1)?.issueTime)
     return undefined;
+  // An open connection keeps its user, also in an application that reads its files again.
+  const who =
+    replaced.username === after?.username ? 'Applications that read it only at their start' : 'Its applications';
   return {
     type: 'Normal',
     reason: 'CertificateIssued',
-    message: `Secret ${clipText(binding?.name ?? '', 50)} has a new certificate. Applications that read it only at their start must restart before the replaced one ends at ${replaced.expiryTime}.`,
+    message: `Secret ${clipText(binding?.name ?? '', 50)} has a new certificate. ${who} must restart before the replaced one ends at ${replaced.expiryTime}.`,
   };
 }

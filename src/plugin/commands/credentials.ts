@@ -120,5 +120,5 @@ async function waitForNewLogin(call: Invocation, asked: EtcdUser): Promise<void>
     message: userNotReadyMessage(current),
   }));
   if (!isReplaced(user)) throw new CliError(userNotReadyMessage(user) ?? '');
-  call.say('The Secret has the new login. Restart applications that read it only at their start.\n');
+  call.say('The Secret has the new login. Restart its applications: an open connection keeps the old one.\n');
 }

@@ -188,8 +188,10 @@ test('an edited Secret without its owner comes back within a minute', async () =
 test('a Secret that is immutable has the words of Kubernetes, and its deletion helps', async () => {
   await api.patch('/api/v1/namespaces/team-a/secrets/app-etcd', { immutable: true });
   await kube.patch(etcdUsers, tenant, { metadata: { annotations: { 'etcdoperator.dev/replace-login': 'now' } } });
+  await putGrants(kube, [grantFor(await says('ReplacingLogin'), { replacements: 1 })]);
   expect((await says('SecretRefused')).status?.conditions?.[0]?.message).toContain('immutable');
   await api.delete('/api/v1/namespaces/team-a/secrets/app-etcd');
+  await putGrants(kube, [grantFor(await says('ReplacingLogin'), { replacements: 2 })]);
   expect((await says('LoginWorks')).status).toMatchObject({ replacements: 2, formerLoginEndTime: expect.any(String) });
 });
 

@@ -116,12 +116,8 @@ export async function observeCluster(
     // While members compare their data, they answer no client. So the operator does not give up a comparison, and never
     // runs two.
     const compared = await withComparisons(sources.etcd, observation.asked, observation.observed, context.last);
-    const grants = await observeGrants(
-      sources,
-      observation.asked,
-      { o: compared, configMaps: found.configMaps },
-      context,
-    );
+    const { configMaps } = found;
+    const grants = await observeGrants(sources, observation.asked, { o: compared, configMaps }, context);
     const left = await observeCheckLeftovers(sources, observation.asked, compared);
     const collectorCA = await observeCollectorCA(sources, labelled, context);
     const policy = await observeNetworkPolicy(sources, compared, context);

@@ -40,7 +40,10 @@ function loopOf(b: UserControllerHarness) {
   const ofCluster = withCertificates(new TestOperator(b.env), b.certificates);
   async function pass(): Promise<void> {
     await ofCluster.pass();
-    for (const { namespace, name } of users) await b.reconcileKey(`${namespace}/${name}`);
+    for (const user of users) {
+      b.at = user;
+      await b.settle();
+    }
   }
   return { pass, isStopped: false };
 }
