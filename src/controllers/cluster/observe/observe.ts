@@ -317,13 +317,21 @@ const maxMembers = 9;
 
 /** As in names that Kubernetes generates: no vowels, and no letters that look alike. */
 const nameSuffixAlphabet = 'bcdfghjklmnpqrstvwxz2456789';
+/**
+ * These sort before `client`, the suffix of the Service. etcd sorts the client URLs of a member, and many tools take
+ * the first one for the member itself.
+ */
+const firstCharacterAlphabet = 'b2456789';
 
 function generateNamesAndToken(
   cluster: ClusterName,
   { random = randomBytes }: Sources,
 ): Pick<Observed, 'freshNames' | 'freshToken'> {
   const suffix = (): string =>
-    Array.from(random(5), (byte) => nameSuffixAlphabet[byte % nameSuffixAlphabet.length] ?? 'x').join('');
+    Array.from(random(5), (byte, i) => {
+      const alphabet = i === 0 ? firstCharacterAlphabet : nameSuffixAlphabet;
+      return alphabet.charAt(byte % alphabet.length);
+    }).join('');
   return {
     freshNames: Array.from({ length: maxMembers }, () => `${cluster.name}-${suffix()}`),
     freshToken: Buffer.from(random(16)).toString('hex'),

@@ -82,7 +82,10 @@ function lastNames(): (bytes: number) => Uint8Array {
   let count = 0;
   return (bytes) => {
     count += 1;
-    return new Uint8Array(bytes).fill(19).fill(count % 20, -1);
+    return new Uint8Array(bytes)
+      .fill(19)
+      .fill(0, 0, 1)
+      .fill(count % 20, -1);
   };
 }
 
