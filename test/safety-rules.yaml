@@ -183,6 +183,8 @@ test/unit/controllers/cluster/loop/auth/managed-users.test.ts:
   - no other restore into a new cluster removes a user that the spec has never listed
   - no recovery turns authentication off, or removes root
   - a manifest without auth that adopts PVCs keeps their authentication and users
+test/unit/controllers/cluster/loop/auth/first-switch.test.ts:
+  - the first switch to authentication waits until the spec lists the user of the shared client certificate
 test/unit/controllers/cluster/loop/auth/revocation.test.ts:
   - open watches end after a user has lost read access
   - a revocation is recorded before etcd applies it

@@ -131,7 +131,7 @@ spec:
                   message: "Authentication needs client TLS: set spec.tls.client.mode to Allow or Require"
                   fieldPath: .auth.enabled
                 - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!(has(self.tls) && !self.tls.client.requireCertificate && !(has(self.tls.client.mode) && self.tls.client.mode == 'Disabled') && !(has(self.auth) && has(self.auth.enabled))) || (oldSelf.hasValue() && has(oldSelf.value().tls) && !oldSelf.value().tls.client.requireCertificate && !(has(oldSelf.value().tls.client.mode) && oldSelf.value().tls.client.mode == 'Disabled') && !(has(oldSelf.value().auth) && has(oldSelf.value().auth.enabled))))
-                  message: "tls.client.requireCertificate: false needs auth.enabled. Set it to true, so that clients need a password. Or set it to false: everybody who can connect then has all rights"
+                  message: "tls.client.requireCertificate: false needs auth.enabled. Set it to true, so that clients need a password. Or set it to false: everybody who can connect then has all rights. In auth.users, `{name: client, roles: [root]}` keeps the access of CLUSTER-client-tls, and `{name: client}` ends it"
                   fieldPath: .auth.enabled
                   optionalOldSelf: true
                 - rule: "!has(self.bootstrap) || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.policy) || self.bootstrap.fromBackup.policy == 'Never' || (has(self.backup) && has(self.backup.destination))"
@@ -1370,11 +1370,11 @@ spec:
                     - rule: "!has(self.users) || self.users.all(user, !has(user.roles) || user.roles.all(role, role == 'root' || (has(self.roles) && self.roles.exists(each, each.name == role))))"
                       message: "auth.users: each role must be in auth.roles, or be root"
                     - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (has(self.enabled) || !((has(self.users) && size(self.users) > 0) || (has(self.roles) && size(self.roles) > 0) || has(self.rootPasswordSecret)))
-                      message: "auth with users, roles or rootPasswordSecret needs auth.enabled. Set it to true, so that each client needs a user. Or set it to false: each client then has all rights"
+                      message: "auth with users, roles or rootPasswordSecret needs auth.enabled. Set it to true, so that each client needs a user. Or set it to false: each client then has all rights. In auth.users, `{name: client, roles: [root]}` keeps the access of CLUSTER-client-tls, and `{name: client}` ends it"
                       fieldPath: .enabled
                       optionalOldSelf: true
                     - rule: (oldSelf.hasValue() && oldSelf.value() == self) || ((has(self.enabled) && self.enabled) || !has(self.delegations) || size(self.delegations) == 0)
-                      message: "auth.delegations need auth.enabled: true. Without authentication, each certificate opens all keys"
+                      message: "auth.delegations need auth.enabled: true. Without authentication, each certificate opens all keys. In auth.users, `{name: client, roles: [root]}` keeps the access of CLUSTER-client-tls, and `{name: client}` ends it"
                       fieldPath: .enabled
                       optionalOldSelf: true
                     - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.delegations) || size(self.delegations) == 0 || !has(self.users) || self.users.all(user, user.name != 'server'))
@@ -1385,7 +1385,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: "Each client needs a user. This needs tls.client. The operator first creates all users, and then turns authentication on. With false, it only prepares the users. Required beside users, roles or rootPasswordSecret, and with tls.client.requireCertificate: false."
+                      description: "Each client needs a user. This needs tls.client. The operator first creates all users, and then turns authentication on. With false, it only prepares the users. Required beside users, roles or rootPasswordSecret, and with tls.client.requireCertificate: false. In auth.users, `{name: client, roles: [root]}` keeps the access of CLUSTER-client-tls, and `{name: client}` ends it."
                     rootPasswordSecret:
                       description: "The password of the user root, who has all rights. The operator uses it only if etcd refuses the password of its own user. Default: a random one that is stored nowhere."
                       type: object
@@ -4087,6 +4087,12 @@ spec:
                       description: Members get no clients yet, because the operator still corrects the users of their restored data.
                   required:
                     - enabled
+                authSwitch:
+                  type: string
+                  enum:
+                    - Exempt
+                    - Done
+                  description: "Why a switch to authentication does not wait for the user client. Exempt: the spec asked for it while the cluster was new, or admitted clients without a certificate. Done: authentication has been on."
                 revocation:
                   description: Members restart after a user has lost read access, because etcd checks a watch only when it opens. Absent if no such restart is pending, and none has begun in the last day.
                   type: object

@@ -1,4 +1,5 @@
 // Which certificates a cluster needs, and for which names. Pure.
+import { clientUser } from '../../crd/helpers/client-user.ts';
 import { advertisedHosts } from '../../crd/helpers/advertised.ts';
 import { domainOfServiceURL } from '../../crd/helpers/cluster-domain.ts';
 import { isTLSReported } from '../../crd/helpers/tls-modes.ts';
@@ -58,7 +59,7 @@ export function wantedLeaves(cluster: EtcdCluster, domain: string): readonly Des
     serverLeaf({ cluster, domain }),
     // With authentication, etcd gives this common name all rights.
     leafOf(name, 'operator', 'root', []),
-    leafOf(name, 'client', 'client', []),
+    leafOf(name, 'client', clientUser, []),
     ...certificateUsers(cluster).map((user) => userLeaf(name, user)),
   ];
 }

@@ -1,5 +1,6 @@
 // Why an EtcdUser has no login that works, in messages that lead to the field. Pure.
 // Danger avoided: a tenant learns which clusters other namespaces have. `NotDelegated` quotes only the EtcdUser itself.
+import { clientUserAdvice } from '../../crd/helpers/client-user.ts';
 import { clusterOfUser, type AccessRefusal } from '../../crd/helpers/access.ts';
 import { maxUserBytes, maxAccounts } from '../../crd/helpers/accounts.ts';
 import { availableConditionOf } from '../../crd/helpers/recovery.ts';
@@ -62,8 +63,8 @@ function formatRefusal(refusal: AccessRefusal, { user, access }: ObservedUser): 
   return {
     NotDelegated: `No EtcdCluster ${clipText(joinKey(namespace, name))} delegates keys to this namespace. Correct spec.cluster, or ask its owner for an entry in spec.auth.delegations.`,
     ClusterNotFound: `This namespace has no EtcdCluster ${name}. Create it, or correct spec.cluster.name and spec.cluster.namespace.`,
-    ClusterWithoutTLS: `EtcdCluster ${name} has no TLS for clients. In the cluster, set spec.tls.client.mode to Require and spec.auth.enabled to true.`,
-    ClusterWithoutAuthentication: `EtcdCluster ${name} gives each client all rights, so this user gets no login. In the cluster, set spec.auth.enabled to true.`,
+    ClusterWithoutTLS: `The cluster needs spec.tls.client.mode Require and spec.auth.enabled true. ${clientUserAdvice()}.`,
+    ClusterWithoutAuthentication: `The cluster has no authentication. Set its spec.auth.enabled to true. ${clientUserAdvice()}.`,
     PermissionsMissing: 'The user would have no access to any key. Add an entry to spec.permissions.',
     NameNotAllowed: 'Only an EtcdUser in the namespace of the cluster can choose its name in etcd. Remove spec.name.',
     NameReserved: `The cluster needs the name ${clipText(access.user)} for its own logins and certificates. Choose another ${nameFieldOf(user)}.`,

@@ -1,4 +1,5 @@
 // Reasons for which a person must act.
+import { clientUserAdvice } from '../helpers/client-user.ts';
 import { row } from './reason.ts';
 
 const person = row('person');
@@ -11,6 +12,10 @@ export const personReasons = {
   AuthenticationOn: person(
     'Authentication is on in etcd, and the operator has no user, or etcd refuses its password.',
     'Do what `plan.action` says. Without TLS, set `tls.client.mode: Allow`: with https, the operator is the user root by its certificate. Or run `etcdctl --user root:PASSWORD auth disable`. Clients are probably not affected.',
+  ),
+  ClientUserMissing: person(
+    'Authentication stays off: applications with the shared client certificate are the user `client`, and `auth.users` does not list it.',
+    `Add one entry. ${clientUserAdvice()}.`,
   ),
   PasswordMissing: person(
     'A user of etcd does not get its password: the Secret has none, or one that etcd does not take. Other users get theirs.',

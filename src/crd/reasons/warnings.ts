@@ -1,4 +1,5 @@
 // Reasons that are only in `status.plan.also`: the cluster works, and has a risk that lasts.
+import { clientUserAdvice } from '../helpers/client-user.ts';
 import { row } from './reason.ts';
 
 const warning = row('warning');
@@ -198,6 +199,6 @@ export const warningReasons = {
   ),
   TenantsHaveAllRights: warning(
     'Authentication is off, and former EtcdUsers of other namespaces have certificates that members still accept.',
-    'Set `auth.enabled` to true, and replace the CA with an EtcdOperation of type RotateCertificates.',
+    `Set \`auth.enabled\` to true, and replace the CA with an EtcdOperation of type RotateCertificates. ${clientUserAdvice()}.`,
   ),
 } as const;

@@ -1,8 +1,9 @@
-// The schema of `spec.auth`.
+// The schemas of `spec.auth`, and of the status of authentication.
+import { clientUserAdvice } from '../helpers/client-user.ts';
 import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
-import { choice, flag, list, object, text, unlessStored } from './schema.ts';
+import { choice, flag, list, object, text, time, unlessStored } from './schema.ts';
 import { secretKeyRefSchema } from './tls.ts';
 
 const accessSchema = choice('What is allowed with these keys: Read, Write or ReadWrite.', [
@@ -158,7 +159,7 @@ export const authSchema = object(
   {
     enabled: Type.Optional(
       flag(
-        'Each client needs a user. This needs tls.client. The operator first creates all users, and then turns authentication on. With false, it only prepares the users. Required beside users, roles or rootPasswordSecret, and with tls.client.requireCertificate: false.',
+        `Each client needs a user. This needs tls.client. The operator first creates all users, and then turns authentication on. With false, it only prepares the users. Required beside users, roles or rootPasswordSecret, and with tls.client.requireCertificate: false. ${clientUserAdvice()}.`,
       ),
     ),
     rootPasswordSecret: Type.Optional(
@@ -209,5 +210,28 @@ export const authSchema = object(
         fieldPath: '.users',
       }),
     ],
+  },
+);
+
+export const authSwitchSchema = choice(
+  'Why a switch to authentication does not wait for the user client. Exempt: the spec asked for it while the cluster was new, or admitted clients without a certificate. Done: authentication has been on.',
+  ['Exempt', 'Done'],
+);
+
+export const authStatusSchema = object(
+  'Authentication in etcd. Absent while the operator cannot see it: this needs client TLS.',
+  {
+    enabled: flag('Authentication is on: each client needs a user.'),
+    correcting: Type.Optional(
+      flag('Members get no clients yet, because the operator still corrects the users of their restored data.'),
+    ),
+  },
+);
+
+export const tenantsStatusSchema = object(
+  'EtcdUsers of other namespaces. Absent if there were none since the CA was last replaced.',
+  {
+    present: flag('False: the last one has gone. Its certificate opens all keys if authentication is turned off.'),
+    sinceTime: time('When this began.'),
   },
 );

@@ -1,6 +1,7 @@
 // The answers to a spec that is refused: the cause, and what to do. The API server gives them at admission.
 // validate.ts gives some of them for what admission cannot see.
 import { minorOf, minorRange, minors } from '../../etcd/versions.ts';
+import { clientUserAdvice } from '../helpers/client-user.ts';
 
 const labelsReserved = (field: string) =>
   `${field} must not contain etcdoperator.dev/ names, nor app.kubernetes.io/name or managed-by. The operator sets them itself`;
@@ -126,10 +127,8 @@ export const messages = {
   certificateDuration: `tls.duration must be a duration from 1d to 730d, such as 90d. ${units}`,
   renewBefore: `tls.renewBefore must be a duration such as 10d, at least 1h and at most half of tls.duration. ${units}`,
   authTLS: 'Authentication needs client TLS: set spec.tls.client.mode to Allow or Require',
-  authUndecided:
-    'auth with users, roles or rootPasswordSecret needs auth.enabled. Set it to true, so that each client needs a user. Or set it to false: each client then has all rights',
-  loginUndecided:
-    'tls.client.requireCertificate: false needs auth.enabled. Set it to true, so that clients need a password. Or set it to false: everybody who can connect then has all rights',
+  authUndecided: `auth with users, roles or rootPasswordSecret needs auth.enabled. Set it to true, so that each client needs a user. Or set it to false: each client then has all rights. ${clientUserAdvice()}`,
+  loginUndecided: `tls.client.requireCertificate: false needs auth.enabled. Set it to true, so that clients need a password. Or set it to false: everybody who can connect then has all rights. ${clientUserAdvice()}`,
   userName: 'auth.users: a name must not be empty',
   certificateUser:
     'auth.users: certificate: true needs the Secret CLUSTER-user-NAME, so the name must be like shop-1.eu: up to 64 lower case letters, digits, dashes and dots. With passwordSecret alone, any name works',
@@ -138,8 +137,7 @@ export const messages = {
   unknownRole: 'auth.users: each role must be in auth.roles, or be root',
   permission: 'auth.roles: a permission needs either key or prefix. rangeEnd needs a smaller key',
   operatorUser: 'auth.users must not have _operator: the operator logs in as this user. Choose another name',
-  delegationsNeedAuth:
-    'auth.delegations need auth.enabled: true. Without authentication, each certificate opens all keys',
+  delegationsNeedAuth: `auth.delegations need auth.enabled: true. Without authentication, each certificate opens all keys. ${clientUserAdvice()}`,
   serverUser:
     'auth.users must not have server beside auth.delegations: through the JSON gateway, each tenant could act as this user. Choose another name',
   delegatedNamespace: 'auth.delegations: a namespace is a name like shop, or ends with * like team-*',

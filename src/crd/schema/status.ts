@@ -15,6 +15,7 @@ import { messages } from './messages.ts';
 import { phases, type Phase } from './phases.ts';
 import { rebalanceStatusSchema } from './placement.ts';
 import { progressSchema } from './progress.ts';
+import { authStatusSchema, authSwitchSchema, tenantsStatusSchema } from './auth.ts';
 import { revocationStatusSchema } from './revocation.ts';
 import {
   highestRaftIndexSchema,
@@ -151,24 +152,6 @@ const tlsStatusSchema = object('How the members use TLS. Without members: how th
   ),
   message: Type.Optional(text('What you can do next.', shortText)),
 });
-
-const authStatusSchema = object(
-  'Authentication in etcd. Absent while the operator cannot see it: this needs client TLS.',
-  {
-    enabled: flag('Authentication is on: each client needs a user.'),
-    correcting: Type.Optional(
-      flag('Members get no clients yet, because the operator still corrects the users of their restored data.'),
-    ),
-  },
-);
-
-const tenantsStatusSchema = object(
-  'EtcdUsers of other namespaces. Absent if there were none since the CA was last replaced.',
-  {
-    present: flag('False: the last one has gone. Its certificate opens all keys if authentication is turned off.'),
-    sinceTime: time('When this began.'),
-  },
-);
 
 const stepStatusSchema = object(
   'The write that the operator makes now. After a restart of the operator it is finished first.',
@@ -308,6 +291,7 @@ export const clusterStatusSchema = object(
     backup: Type.Optional(backupStatusSchema),
     tls: Type.Optional(tlsStatusSchema),
     auth: Type.Optional(authStatusSchema),
+    authSwitch: Type.Optional(authSwitchSchema),
     revocation: Type.Optional(revocationStatusSchema),
     tenants: Type.Optional(tenantsStatusSchema),
     networkPolicy: Type.Optional(text('Name of the NetworkPolicy that the operator has created, or creates now.')),

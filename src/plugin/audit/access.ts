@@ -1,4 +1,5 @@
 // Who can reach and delete a cluster. The status decides, because a spec only says what is wanted. Pure.
+import { clientUserAdvice } from '../../crd/helpers/client-user.ts';
 import { isTLSReported, requiresClientCertificate } from '../../crd/helpers/tls-modes.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { PolicyPeer } from '../../crd/schema/network-policy.ts';
@@ -52,7 +53,9 @@ export function checkAuthentication({ cluster }: AuditInput): Finding {
   if (!isTLSReported(status) || (isWanted && status?.auth === undefined)) return unknown(notReported);
   const tenants = reportedOf(cluster, 'TenantsHaveAllRights');
   if (tenants !== undefined) return findingOf('Unsafe', 'off', tenants);
-  const fix = isWanted ? notApplied : 'Create an EtcdUser for each client, and set `spec.auth.enabled: true`.';
+  const fix = isWanted
+    ? notApplied
+    : `Set \`spec.auth.enabled: true\`. ${clientUserAdvice(cluster.metadata?.name)}. Then give each application an EtcdUser.`;
   return status?.tls?.clientMode === 'Require' && requiresClientCertificate(spec)
     ? { verdict: 'Weak', value: 'off', details: ['Each client with a certificate can do everything.'], fix }
     : { verdict: 'Unsafe', value: 'off', details: ['Whoever reaches port 2379 can read and write all keys.'], fix };

@@ -22,6 +22,12 @@ export const authSpec = (changes: Partial<Auth> = {}): Auth => ({
   ...changes,
 });
 
+/** Adds the user `client` without a role. The first switch of a running cluster with mutual TLS waits for that user. */
+export const withClientUser = (auth = authSpec()): Auth => ({
+  ...auth,
+  users: [...(auth.users ?? []), { name: 'client', certificate: false }],
+});
+
 /** Spec changes, an etcd version and TLS, with which a cluster with authentication has no warning. */
 export const isolatingSettings = () => ({ version: minors['3.6'].newest, tls: tlsSpec('Require', 'Require') });
 

@@ -9,6 +9,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { activeVoterCount } from '../assess/announcement.ts';
 import { awaitsAuth, isAuthOn } from '../assess/auth/auth.ts';
 import { awaitsCorrectedUsers } from '../assess/auth/correction.ts';
+import { authSwitchStatus } from '../assess/auth/first-switch.ts';
 import { tenantsStatus } from '../assess/auth/tenants.ts';
 import {
   areFirstMembersFinal,
@@ -65,6 +66,7 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     credentials: credentialsStatus(o),
     formerDomains: formerDomainsStatus(o),
     auth: authStatus(o),
+    authSwitch: authSwitchStatus(o),
     revocation: revocationStatusOf(o, [...stepsOf(plan), ...(plan.quietAct?.steps ?? [])]),
     tenants: tenantsStatus(o),
     networkPolicy: networkPolicyStatus(o, plan),

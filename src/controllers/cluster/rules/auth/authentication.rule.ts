@@ -3,6 +3,8 @@
 // Danger avoided: an operator that etcd refuses. So authentication is on only while every member knows the operator, by
 // its certificate or its password.
 // Why this is a rule, with its state in a ConfigMap: docs/decisions/0017-users.md
+import { clientUserAdvice } from '../../../../crd/helpers/client-user.ts';
+import { requiresClientCertificate } from '../../../../crd/helpers/tls-modes.ts';
 import { deepEqual } from '../../../../values/deep-equal.ts';
 import { formatShortList, quoteIfUnusual } from '../../../../values/sentence.ts';
 import {
@@ -18,8 +20,10 @@ import {
   type AuthChanges,
 } from '../../assess/auth/auth.ts';
 import { awaitsCorrectedUsers } from '../../assess/auth/correction.ts';
+import { awaitsClientUser } from '../../assess/auth/first-switch.ts';
 import { isOperatorPasswordSet, needsOperatorPassword } from '../../assess/auth/login.ts';
 import { managedListChanges } from '../../assess/auth/managed-list.ts';
+import { clusterName } from '../../assess/identity.ts';
 import { isHealthy, isVoter } from '../../assess/members.ts';
 import { membersToUpdate } from '../../assess/outdated.ts';
 import { currentTLS, wantedTLS } from '../../assess/tls/tls.ts';
@@ -164,11 +168,24 @@ function stallOnMissingPasswords(o: Observed): RuleVerdict | undefined {
 const awaitsRollout = (o: Observed): boolean =>
   !o.members.every(hasClientTLS) || (!awaitsAuth(o) && membersToUpdate(o).length > 0);
 
+const stallOnClientUser = (o: Observed): RuleVerdict =>
+  stalled(
+    'ClientUserMissing',
+    'Authentication stays off: applications with the shared client certificate would lose their access. They are the user client, which spec.auth.users does not list.',
+    {
+      next: requiresClientCertificate(o.cluster.spec)
+        ? 'The operator turns authentication on when that user is listed. A certificate with another common name needs a user of that name.'
+        : 'The operator turns authentication on when that user is listed. With requireCertificate: false, it also needs a passwordSecret, and applications must send that password.',
+      action: `Add one entry. ${clientUserAdvice(clusterName(o).name)}.`,
+    },
+  );
+
 /** Enables authentication once the members and the operator's own user are ready for it. */
 function enableAuthentication(o: Observed, via: string): RuleVerdict | undefined {
   if (!wantsAuth(o) || isAuthOn(o)) return undefined;
   if (wantedTLS(o).client === 'Off')
     return stallWithoutClientTLS('Authentication stays off: it needs https, and the cluster keeps http for clients.');
+  if (awaitsClientUser(o)) return stallOnClientUser(o);
   if (awaitsRollout(o))
     return waitForAuthentication('Authentication stays off until all members have client TLS and the current spec.');
   if (needsOperatorPassword(o) && !isOperatorPasswordSet(o))

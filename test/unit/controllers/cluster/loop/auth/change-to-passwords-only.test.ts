@@ -15,7 +15,7 @@ import {
 } from '../../../../../support/loop/operations.ts';
 import { clientTLS, loginSecret, PasswordOnlyCluster } from '../../../../../support/loop/password-only.ts';
 import { addOperatorPod, addSnapshot } from '../../../../../support/loop/restored.ts';
-import { authSpec, putPassword } from '../../../../../support/loop/users.ts';
+import { authSpec, putPassword, withClientUser } from '../../../../../support/loop/users.ts';
 
 let all: PasswordOnlyCluster;
 let env: TestEnv;
@@ -32,7 +32,7 @@ async function isClosed(): Promise<void> {
 }
 
 describe('one edit turns authentication on and certificates off', () => {
-  const change = { tls: clientTLS(false), auth: authSpec() };
+  const change = { tls: clientTLS(false), auth: withClientUser() };
 
   test.each([1, 3])('each of %d members restarts once, after authentication is on', async (size) => {
     await all.createSettled({ size, tls: clientTLS(true), auth: authSpec({ enabled: false }) });

@@ -6,7 +6,7 @@ import { editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';
 import { reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { at, type TestEnv } from '../../../../../support/loop/loop.ts';
 import { clientTLS, PasswordOnlyCluster } from '../../../../../support/loop/password-only.ts';
-import { authSpec, putPassword } from '../../../../../support/loop/users.ts';
+import { authSpec, withClientUser, putPassword } from '../../../../../support/loop/users.ts';
 
 let all: PasswordOnlyCluster;
 let env: TestEnv;
@@ -60,7 +60,7 @@ describe.each(['Disk', 'Memory'] as const)('a new cluster with the medium %s', (
 test('the only Pod is lost while authentication waits for a password', async () => {
   await all.createSettled({ size: 1, tls: clientTLS(true), auth: authSpec({ enabled: false }) });
   env.others.remove(secretKind, { ...at, name: 'login' });
-  await editSpec(env, { tls: clientTLS(false), auth: authSpec() });
+  await editSpec(env, { tls: clientTLS(false), auth: withClientUser() });
   const isStalled = async () => (await all.plan())?.reason === 'PasswordMissing';
   await reconcileUntil(env, all, isStalled);
   all.check = all.expectClosed;

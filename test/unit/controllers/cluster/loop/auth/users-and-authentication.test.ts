@@ -19,11 +19,13 @@ import {
   passwordOf,
   putPassword,
   authEntriesIn,
+  withClientUser,
 } from '../../../../../support/loop/users.ts';
 import { exampleSpec, type SpecChanges } from '../../desired/example.ts';
 
 const tls = tlsSpec('Require', 'Disabled');
 const ofApp = entriesOfApp.map(formatAuthEntry).sort();
+const afterSwitch = ['Enabled', ...ofApp, 'User client'].sort();
 
 let env: TestEnv;
 let operator: TestOperator;
@@ -102,9 +104,9 @@ describe('a running cluster', () => {
   test('gets its users first, then authentication, and then each member restarts once', async () => {
     await running();
     await putPassword(env, 'secret');
-    await editSpec(env, { auth: authSpec() });
+    await editSpec(env, { auth: withClientUser() });
     const careful = checking(async () => {
-      if (await isAuthEnabled(env)) expect(await authEntriesIn(env)).toEqual(['Enabled', ...ofApp]);
+      if (await isAuthEnabled(env)) expect(await authEntriesIn(env)).toEqual(afterSwitch);
       expect((await podsNow()).filter(isOpen).length).toBeGreaterThanOrEqual(2);
     });
     await untilSettled(env, careful);
@@ -141,9 +143,9 @@ test('two permissions for the same keys become one', async () => {
   await running();
   await putPassword(env, 'secret');
   const permissions = (['Read', 'Write', 'Read'] as const).map((access) => ({ access, prefix: '/app/' }));
-  await editSpec(env, { auth: authSpec({ roles: [{ name: 'writer', permissions }] }) });
+  await editSpec(env, { auth: withClientUser(authSpec({ roles: [{ name: 'writer', permissions }] })) });
   await untilSettled(env, both);
-  expect(await authEntriesIn(env)).toEqual(['Enabled', ...ofApp].sort());
+  expect(await authEntriesIn(env)).toEqual(afterSwitch);
   const before = operator.writes.length;
   for (let n = 0; n < 3; n += 1) await both.pass();
   expect(operator.writes).toHaveLength(before);
@@ -206,7 +208,7 @@ describe('what others made', () => {
     await addAuthByHand(env, ...theirs, ...entriesOfApp);
     await putPassword(env, 'secret');
     const listed = { name: 'ops', roles: ['writer'], certificate: false };
-    await editSpec(env, { auth: authSpec({ users: [...(authSpec().users ?? []), listed] }) });
+    await editSpec(env, { auth: withClientUser(authSpec({ users: [...(authSpec().users ?? []), listed] })) });
     await untilSettled(env, both);
     expect(await authEntriesIn(env)).toContain('UserRole ops writer');
     await editSpec(env, { auth: authSpec({ roles: [], users: [{ ...listed, roles: [] }] }) });
@@ -289,11 +291,11 @@ describe('an operator that ends after any write', () => {
     async (n) => {
       await running();
       await putPassword(env, 'secret');
-      await editSpec(env, { auth: authSpec() });
+      await editSpec(env, { auth: withClientUser() });
       const first = new TestOperator(env, stopAtWrite(n, 'after'));
       await untilSettled(env, first);
       await untilSettled(env, both);
-      expect(await authEntriesIn(env)).toEqual(['Enabled', ...ofApp]);
+      expect(await authEntriesIn(env)).toEqual(afterSwitch);
       await editSpec(env, { auth: authSpec({ roles: [], users: [] }) });
       await untilSettled(env, both);
       expect(await authEntriesIn(env)).toEqual(['Enabled']);
