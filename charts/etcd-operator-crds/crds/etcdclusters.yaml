@@ -4111,6 +4111,13 @@ spec:
                       type: string
                       format: date-time
                       description: The time of the first revocation that waits.
+                    cause:
+                      type: string
+                      enum:
+                        - Owner
+                        - Tenant
+                        - Retry
+                      description: "Who has caused a revocation that waits. Owner: the spec of the cluster, or an EtcdUser in its namespace. Tenant: only EtcdUsers of other namespaces. Retry: etcd has refused the change before."
                     restartingPods:
                       type: array
                       maxItems: 32
@@ -4123,7 +4130,7 @@ spec:
                     restartTime:
                       type: string
                       format: date-time
-                      description: When the last rollout for a revocation began. The next one is at least a day later.
+                      description: When the last rollout for a revocation began. Unless the cause is Owner, the next one is at least a day later.
                 tenants:
                   description: EtcdUsers of other namespaces. Absent if there were none since the CA was last replaced.
                   type: object

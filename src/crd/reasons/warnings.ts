@@ -143,7 +143,7 @@ export const warningReasons = {
   ),
   RevocationPending: warning(
     'A user has lost read access, but its open watches get new values until their members restart.',
-    'Wait: the members restart in a maintenance window, at most once a day. Or restart them now with the command in `action`.',
+    'Wait: the members restart in a maintenance window, and for EtcdUsers of other namespaces at most once a day. Or restart them now with the command in `action`.',
   ),
   UsersKeepAccess: warning(
     'While the cluster is paused or hibernated, the operator removes no user of an EtcdUser from etcd.',

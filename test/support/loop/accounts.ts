@@ -41,6 +41,12 @@ export async function delegatingCluster(changes: SpecChanges = {}): Promise<Test
   return env;
 }
 
+/** Lets each member report an open watch, also after a restart. */
+export function watchAllMembers({ etcd }: TestEnv): void {
+  const metrics = etcd.metrics.bind(etcd);
+  etcd.metrics = async (...request) => ({ ...(await metrics(...request)), watchStreams: 1 });
+}
+
 /** Splits `namespace/name` into its two parts. */
 export function nameOf(key: string) {
   const [namespace = '', name = ''] = key.split('/');

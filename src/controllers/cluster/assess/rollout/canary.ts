@@ -134,7 +134,7 @@ export function formatChangedFields(o: Observed): string {
 export const isSpecEdited = (o: Observed): boolean => changedFields(o).length > 0;
 
 /** The fields that differ from the last spec with which all members ran. None if that is unknown. */
-function changedFields(o: Observed): readonly string[] {
+export function changedFields(o: Observed): readonly string[] {
   const now = pickPodSpecFields(effectiveSpecOf(o));
   const last = parseLastGoodSpec(o);
   if (Object.keys(last).length === 0) return [];

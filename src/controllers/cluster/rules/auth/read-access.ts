@@ -1,4 +1,6 @@
 // Whether changes of users and roles take read access away. When in doubt, they do. Pure.
+import { delegatedPrefixes } from '../../../../crd/helpers/access.ts';
+import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import {
   operatorUser,
   rangeOfPrefix,
@@ -8,6 +10,7 @@ import {
 } from '../../../../etcd/auth.ts';
 import { isRangeCovered } from '../../../../etcd/ranges.ts';
 import { deepEqual } from '../../../../values/deep-equal.ts';
+import type { KnownAccount } from '../../assess/auth/accounts.ts';
 import { keyRangeID, type PermissionEntry } from '../../assess/auth/auth.ts';
 
 /**
@@ -31,6 +34,13 @@ export function revokesReadAccess(found: readonly AuthEntry[], changes: readonly
     );
   });
 }
+
+/** Whether the account of a tenant can read keys that the cluster no longer delegates to its namespace. */
+export const exceedsDelegation = (cluster: EtcdCluster, { namespace, role, found = [] }: KnownAccount): boolean =>
+  !areCovered(
+    readableBy(found, role),
+    delegatedPrefixes(cluster, namespace).map((prefix) => rangeOfPrefix(prefix)),
+  );
 
 const areCovered = (ranges: readonly AuthKeyRange[], others: readonly AuthKeyRange[]): boolean =>
   ranges.every((range) => isRangeCovered(range, others));

@@ -7,21 +7,26 @@ import type { AuthChange } from '../../../../etcd/auth.ts';
 import { windowsClosedAt } from '../../../../crd/helpers/windows.ts';
 import { latestPastTime, parseTimeMs, rfc3339, sinceOrNow } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { accountsOf } from '../../assess/auth/accounts.ts';
+import { accountsOf, type KnownAccount } from '../../assess/auth/accounts.ts';
 import { isAuthOn } from '../../assess/auth/auth.ts';
+import { clusterName } from '../../assess/identity.ts';
 import { formatMemberNames, voters } from '../../assess/members.ts';
 import { isPaused } from '../../assess/wanted.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { Step } from '../../steps/step.ts';
-import { revokesReadAccess } from './read-access.ts';
+import { isActRefused } from '../../observed/refusals.ts';
+import { stepTargetOf, type Step } from '../../steps/step.ts';
+import { exceedsDelegation, revokesReadAccess } from './read-access.ts';
 import { etcdc } from '../shared/commands.ts';
+import { formatAlsoStarts, waitingMaintenance, waitingRollout } from '../rollout/waiting-changes.ts';
 import type { Warning } from '../shared/warning.ts';
 import { membersWithRevokedWatches, restartingMembers, waitingMembers } from './revoked-watches.ts';
 
 type RevocationStatus = NonNullable<EtcdClusterStatus['revocation']>;
 
-/** The least time between two rollouts for revocations. */
+type Cause = NonNullable<RevocationStatus['cause']>;
+
+/** The least time from the last rollout for a revocation to one that other namespaces cause. */
 const restartIntervalMs = 24 * 3_600_000;
 
 /** Revocations often come together, as when a namespace is deleted. Those within this time share one rollout. */
@@ -36,9 +41,13 @@ const recorderProofMs = 180_000;
 /** The next `status.revocation`. `steps` are all the steps that this reconcile executes. */
 export function revocationStatusOf(o: Observed, steps: readonly Step[]): RevocationStatus | undefined {
   const before = o.cluster.status?.revocation;
-  const waiting = isRevocation(o, steps) ? voters(o) : waitingMembers(o);
-  const sinceTime = sinceOrNow(before?.sinceTime, o.now);
-  if (waiting.length > 0 && canRestartNow(o, sinceTime))
+  const causes = revocationCauses(o, steps);
+  const waiting = causes.length > 0 ? voters(o) : waitingMembers(o);
+  const causeBefore = waitingMembers(o).length > 0 ? before?.cause : undefined;
+  const cause = causeBefore === 'Owner' || causes.includes('Owner') ? 'Owner' : (causes[0] ?? causeBefore);
+  // The revocations of the owner get their own time to collect, also if one of a tenant has waited for hours.
+  const sinceTime = sinceOrNow(cause === 'Owner' && causeBefore !== 'Owner' ? undefined : before?.sinceTime, o.now);
+  if (waiting.length > 0 && canRestartNow(o, sinceTime, cause))
     return withoutUndefined<RevocationStatus>({
       restartingPods: podUIDsOf([...restartingMembers(o), ...waiting]),
       restartTime: rfc3339(o.now),
@@ -46,6 +55,7 @@ export function revocationStatusOf(o: Observed, steps: readonly Step[]): Revocat
   const status = withoutUndefined<RevocationStatus>({
     waitingPods: podUIDsOf(waiting),
     sinceTime: waiting.length === 0 ? undefined : sinceTime,
+    cause: waiting.length === 0 ? undefined : cause,
     restartingPods: podUIDsOf(restartingMembers(o)),
     restartTime: o.now < nextRestartAt(o) ? before?.restartTime : undefined,
   });
@@ -57,31 +67,45 @@ function podUIDsOf(members: readonly ObservedMember[]): string[] | undefined {
   return uids.size === 0 ? undefined : [...uids].sort();
 }
 
-/** Whether the steps take read access from a user of `spec.auth` or from an EtcdUser. */
-function isRevocation(o: Observed, steps: readonly Step[]): boolean {
-  if (!isAuthOn(o)) return false;
+/**
+ * Who causes each revocation in these steps. One that etcd has refused before is a `Retry`: it can fail for ever, and
+ * must not restart the members again and again.
+ */
+function revocationCauses(o: Observed, steps: readonly Step[]): readonly Cause[] {
+  if (!isAuthOn(o)) return [];
   const ofSpec = steps.filter((step) => step.kind === 'ChangeAuth');
-  const ofAccounts = steps.flatMap((step) => (step.kind === 'ChangeAccount' ? step : []));
-  return (
-    revokesReadAccess(o.auth?.entries ?? [], ofSpec) ||
-    ofAccounts.some(({ uid, changes }) => {
-      const found = accountsOf(o).flatMap((account) => (account.uid === uid ? (account.found ?? []) : []));
-      // An account loses its access with its role. A user that goes alone has only been a replaced login.
-      const ofRoles = changes.filter(
-        (change): change is AuthChange => 'entry' in change && change.entry.kind !== 'User',
-      );
-      return revokesReadAccess(found, ofRoles);
-    })
-  );
+  const ofAccounts = steps.flatMap((step): Cause[] => {
+    if (step.kind !== 'ChangeAccount') return [];
+    const accounts = accountsOf(o).filter(({ uid }) => uid === step.uid);
+    // An account loses its access with its role. A user that goes alone has only been a replaced login.
+    const ofRoles = step.changes.filter(
+      (change): change is AuthChange => 'entry' in change && change.entry.kind !== 'User',
+    );
+    if (
+      !revokesReadAccess(
+        accounts.flatMap(({ found }) => found ?? []),
+        ofRoles,
+      )
+    )
+      return [];
+    if (o.refusals?.[`quiet ${stepTargetOf(step)}`] !== undefined) return ['Retry'];
+    return [accounts.some((account) => isRevokedByOwner(o, account)) ? 'Owner' : 'Tenant'];
+  });
+  if (!revokesReadAccess(o.auth?.entries ?? [], ofSpec)) return ofAccounts;
+  return [isActRefused(o, 'ChangingUsers') ? 'Retry' : 'Owner', ...ofAccounts];
 }
+
+const isRevokedByOwner = (o: Observed, account: KnownAccount): boolean =>
+  account.namespace === clusterName(o).namespace || exceedsDelegation(o.cluster, account);
 
 const nextRestartAt = ({ cluster, now }: Observed): number =>
   latestPastTime(now, ...[cluster.status?.revocation?.restartTime ?? []].flat().map(parseTimeMs)) + restartIntervalMs;
 
 /** When the waiting members restart, unless a pause or a maintenance window holds that back. */
-function earliestRestartAt(o: Observed, sinceTime: string): number {
+function earliestRestartAt(o: Observed, sinceTime: string, cause: Cause | undefined): number {
   const canBeRecorder = o.history !== undefined && o.watches?.likeRecorderSince !== undefined;
-  return Math.max(parseTimeMs(sinceTime) + (canBeRecorder ? recorderProofMs : collectMs), nextRestartAt(o));
+  const collectedAt = parseTimeMs(sinceTime) + (canBeRecorder ? recorderProofMs : collectMs);
+  return cause === 'Owner' ? collectedAt : Math.max(collectedAt, nextRestartAt(o));
 }
 
 const windowsClosed = ({ cluster }: Observed, at: number) =>
@@ -94,8 +118,8 @@ const areRestartsPaused = (o: Observed): boolean => isPaused(o) || o.cluster.spe
  * then, and a member can lose its last watch meanwhile. No request is made while an EtcdOperation restarts the members
  * anyway.
  */
-const canRestartNow = (o: Observed, sinceTime: string): boolean =>
-  o.now >= earliestRestartAt(o, sinceTime) &&
+const canRestartNow = (o: Observed, sinceTime: string, cause: Cause | undefined): boolean =>
+  o.now >= earliestRestartAt(o, sinceTime, cause) &&
   windowsClosed(o, o.now) === undefined &&
   !areRestartsPaused(o) &&
   o.restart === undefined;
@@ -107,16 +131,19 @@ export function revocationWarning(o: Observed): Warning | undefined {
   const when = waitingMembers(o).length === 0 ? '' : describeRestartTime(o);
   const flags = o.cluster.spec.maintenance?.windows === undefined ? [] : ['--ignore-window'];
   const first = areRestartsPaused(o) ? 'end the pause, and ' : '';
+  const isHeld = areRestartsPaused(o) || windowsClosed(o, o.now) !== undefined;
+  const others = isHeld ? [...waitingRollout(o), ...waitingMaintenance(o)] : [];
   return {
     reason: 'RevocationPending',
     message: `Users that have lost read access can still get new values through open watches, until a restart of ${formatMemberNames(all)}.${when}`,
-    action: `To restart the members now, ${first}run ${etcdc(o, 'restart', ...flags)}.`,
+    action: `To restart the members now, ${first}run ${etcdc(o, 'restart', ...flags)}.${formatAlsoStarts(others)}`,
   };
 }
 
 /** A sentence that says when the restart is due. Empty if no time is known. */
 function describeRestartTime(o: Observed): string {
-  const earliest = earliestRestartAt(o, sinceOrNow(o.cluster.status?.revocation?.sinceTime, o.now));
+  const { sinceTime, cause } = o.cluster.status?.revocation ?? {};
+  const earliest = earliestRestartAt(o, sinceOrNow(sinceTime, o.now), cause);
   const closed = windowsClosed(o, Math.max(earliest, o.now));
   const at = closed === undefined ? earliest : closed.until;
   return at === undefined || at <= o.now || areRestartsPaused(o) ? '' : ` It is due at ${rfc3339(at)}.`;

@@ -17,6 +17,7 @@ import { podSettingsHashOf, withLastSettings } from '../../observed/last-good-sp
 import type { Observed } from '../../observed/observed.ts';
 import { createOperationCommand, inSequence, patchSpecCommand } from '../shared/commands.ts';
 import { act, type Act } from '../shared/rule.ts';
+import { formatAlsoStarts, waitingMaintenance } from '../rollout/waiting-changes.ts';
 
 /**
  * A shorter outage does not change which settings the restore uses, because such a change makes the restore begin
@@ -69,7 +70,8 @@ export function rollOutNowCommand(o: Observed): string | undefined {
 export function rollOutAdvice(o: Observed): string {
   const command = rollOutNowCommand(o);
   const what = `The restore gets the new ${formatChangedFields(o)} after its rollout.`;
-  return command === undefined ? what : `${what} To roll it out now, run ${command}.`;
+  if (command === undefined) return what;
+  return `${what} To roll it out now, run ${command}.${formatAlsoStarts(waitingMaintenance(o))}`;
 }
 
 const endDeferral = (o: Observed, why: string): Act | undefined =>

@@ -3,10 +3,12 @@
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { recorderWatchStreams } from '../../../../../../src/agent/protocol/record-task.ts';
 import { publishedHistoryKey, publishedHistoryName } from '../../../../../../src/crd/helpers/published-history.ts';
+import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { configMapKind, podKind } from '../../../../../../src/kube/objects.ts';
 import { authConfigMapName } from '../../../../../../src/controllers/cluster/desired/names.ts';
 import { accessScreen } from '../../../../../../src/plugin/access-screen.ts';
 import { rfc3339 } from '../../../../../../src/values/time.ts';
+import { etcdRefusal } from '../../../../../support/fakes/etcd-errors.ts';
 import {
   addUser,
   delegatingAuth,
@@ -18,6 +20,7 @@ import {
   setStatus,
   untilQuiet,
   warningsOf,
+  watchAllMembers,
 } from '../../../../../support/loop/accounts.ts';
 import { CertificateControllerHarness, withCertificates } from '../../../../../support/loop/certificates.ts';
 import { editSpec, listAll, clusterOf, createCluster, deleteCluster } from '../../../../../support/loop/lifecycle.ts';
@@ -202,21 +205,74 @@ describe('with a continuous backup', () => {
   });
 });
 
-test('revocations within 30 s share a rollout, and the next one is a day later', async () => {
+test('revocations within 30 s share a rollout', async () => {
   await watch(1, 1, 1);
   removeUser(env, 'team-a/web');
   expect(await after(0)).toEqual(none);
   removeUser(env, 'team-b/web');
   expect(await after(30_000)).toEqual(all);
-  const dueAt = Date.parse((await env.cluster()).status?.revocation?.restartTime ?? '') + 24 * hourMs;
-
-  await watch(1, 1, 1);
-  await editSpec(env, { auth: { users: [] } });
-  expect(await after(23 * hourMs)).toEqual(none);
-  expect((await warning())?.message).toContain(rfc3339(dueAt));
-  expect(await after(hourMs)).toEqual(all);
   await after(24 * hourMs);
   expect((await env.cluster()).status?.revocation).toBeUndefined();
+});
+
+describe('the second revocation of a day', () => {
+  beforeEach(async () => {
+    await addUser(env, 'prod/own', { permissions: [{ access: 'Read', prefix: '/own/' }] });
+    await watch(1, 1, 1);
+    removeUser(env, 'team-a/web');
+    await after(30_000);
+    await watch(1, 1, 1);
+  });
+
+  test('waits for a day if a tenant causes it', async () => {
+    const dueAt = Date.parse((await env.cluster()).status?.revocation?.restartTime ?? '') + 24 * hourMs;
+    removeUser(env, 'team-b/web');
+    expect(await after(23 * hourMs)).toEqual(none);
+    expect((await warning())?.message).toContain(rfc3339(dueAt));
+    expect(await after(hourMs)).toEqual(all);
+  });
+
+  test('waits for a day if it is stored without a cause', async () => {
+    await editSpec(env, { auth: { users: [] } });
+    await untilQuiet(env, operator);
+    await env.others.patch(etcdClusters, at, { metadata: {}, status: { revocation: { cause: null } } }, 'status');
+    expect(await after(23 * hourMs)).toEqual(none);
+    expect(await after(hourMs)).toEqual(all);
+  });
+
+  test.each<[string, () => unknown]>([
+    ['removes a user of the spec', () => editSpec(env, { auth: { users: [] } })],
+    ['deletes an EtcdUser beside the cluster', () => removeUser(env, 'prod/own')],
+    ['removes a delegation', () => editSpec(env, { auth: { delegations: null } })],
+  ])('does not wait if the owner %s', async (_, revoke) => {
+    await revoke();
+    expect(await after(30_000)).toEqual(all);
+  });
+
+  test('of a tenant neither delays that of the owner, nor shortens its 30 s', async () => {
+    removeUser(env, 'team-b/web');
+    expect(await after(hourMs)).toEqual(none);
+    await editSpec(env, { auth: { users: [] } });
+    expect(await after(0)).toEqual(none);
+    expect(await after(30_000)).toEqual(all);
+  });
+
+  test.each<[string, () => unknown]>([
+    ['a user of the spec', () => editSpec(env, { auth: { users: [] } })],
+    ['an EtcdUser', () => removeUser(env, 'prod/own')],
+  ])('restarts each member once if etcd keeps refusing to remove %s', async (_, revoke) => {
+    env.etcd.changeAuthentication = () => Promise.reject(etcdRefusal('Refused', 'refused'));
+    watchAllMembers(env);
+    await revoke();
+    const evictions = () => operator.writes.filter((write) => write === 'evict Pod').length;
+    const before = evictions();
+    for (let n = 0; n < 60; n += 1) {
+      await operator.pass();
+      await env.moves();
+      env.now += 5_000;
+    }
+    expect(evictions() - before).toBe(3);
+  });
 });
 
 test('a paused rollout holds the restart back, and the warning names the pause', async () => {
@@ -246,6 +302,13 @@ describe('outside of a maintenance window', () => {
     });
     expect(accessScreen(await env.cluster(), { users: [], scope: 'everywhere', grants: [] })).toContain(command);
     expect(await after(11 * hourMs)).toEqual(all);
+  });
+
+  test('the warning names the waiting changes that its command starts too', async () => {
+    expect((await warning())?.action).not.toContain('also');
+    await editSpec(env, { version: '3.7.3', etcd: { snapshotCount: 20_000 } });
+    await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.reason === 'WaitingForWindow');
+    expect((await warning())?.action).toMatch(/also .*`spec\.version`.*`spec\.etcd`/);
   });
 
   test('the named command ends the watches, and the window restarts nothing more', async () => {
