@@ -185,6 +185,8 @@ test/unit/controllers/cluster/loop/auth/managed-users.test.ts:
   - a manifest without auth that adopts PVCs keeps their authentication and users
 test/unit/controllers/cluster/loop/auth/first-switch.test.ts:
   - the first switch to authentication waits until the spec lists the user of the shared client certificate
+test/unit/explain/forecast.test.ts:
+  - the preview of an edit names each restart and replacement, also those that follow only after a first step
 test/unit/controllers/cluster/loop/auth/revocation.test.ts:
   - open watches end after a user has lost read access
   - a revocation is recorded before etcd applies it

@@ -1,11 +1,12 @@
 // What an edit of an EtcdCluster would do, before the edit is applied. Pure.
-import { isAuthOn, wantsAuth } from '../controllers/cluster/assess/auth/auth.ts';
+import { awaitsClientUser } from '../controllers/cluster/assess/auth/first-switch.ts';
 import { clusterName } from '../controllers/cluster/assess/identity.ts';
 import { isHealthy } from '../controllers/cluster/assess/members.ts';
 import { grownSizeOf } from '../controllers/cluster/observed/grown-size.ts';
 import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
+import { clientUser, clientUserAdvice } from '../crd/helpers/client-user.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { isRecord, deepEqual } from '../values/deep-equal.ts';
@@ -14,6 +15,8 @@ import { formatList, truncateAt } from '../values/sentence.ts';
 import { forecastStandbyEdit } from './standby.ts';
 import type { Dump } from './dump.ts';
 import { forecast, type Forecast } from './forecast.ts';
+import type { LaterRestart } from './later-restarts.ts';
+import { lostAccess } from './lost-access.ts';
 import { formatPlan, summarizePlan, type PlanSummary } from './plan.ts';
 import { explainRules } from './rules.ts';
 import { indented, formatTable } from '../values/table.ts';
@@ -41,6 +44,10 @@ export interface EditPreview {
   readonly changesIfReplaced: readonly (FieldChange & Pick<ForeignField, 'managers'>)[];
   /** What follows for the members, as sentences. */
   readonly effects: readonly string[];
+  /** What the edit waits for before all of that follows, as sentences. */
+  readonly waitsFor: readonly string[];
+  /** The clients that lose their access or a part of it, as sentences. */
+  readonly lostAccess: readonly string[];
   /** What the operator does first. Absent without changes. */
   readonly plan?: PlanSummary;
 }
@@ -59,13 +66,22 @@ export function previewEdit(
     changedFields(spec, withDefaults(withField(spec, path, undefined))).map((change) => ({ ...change, managers })),
   );
   const preview = { namespace, name, changes, changesIfReplaced };
-  if (changes.length === 0) return { ...preview, effects: [] };
+  if (changes.length === 0) return { ...preview, effects: [], waitsFor: [], lostAccess: [] };
   const found = forecast(o);
-  const effects = found === undefined ? forecastStandbyEdit(o) : formatForecast(found, canRevoke(o, changes));
-  return { ...preview, effects, plan: summarizePlan(o, explainRules(o).plan) };
+  const effects = found === undefined ? forecastStandbyEdit(o) : formatForecast(found);
+  return {
+    ...preview,
+    effects,
+    waitsFor: awaitsClientUser(o)
+      ? [`Authentication stays off until spec.auth.users lists the user ${clientUser}.`, `${clientUserAdvice(name)}.`]
+      : [],
+    lostAccess: lostAccess(before.cluster.spec, o),
+    plan: summarizePlan(o, explainRules(o).plan),
+  };
 }
 
-export function formatEditPreview({ namespace, name, changes, changesIfReplaced, effects, plan }: EditPreview): string {
+export function formatEditPreview(preview: EditPreview): string {
+  const { namespace, name, changes, changesIfReplaced, effects, waitsFor, plan } = preview;
   const section = (heading: string, lines: readonly string[]) =>
     lines.length === 0 ? [] : [heading, ...indented(lines)];
   const foreign = changesIfReplaced.map(({ field, from, managers }) => [
@@ -78,7 +94,9 @@ export function formatEditPreview({ namespace, name, changes, changesIfReplaced,
     changes.length === 0
       ? [`${namespace}/${name}: this edit changes nothing in the spec.`]
       : section(`${namespace}/${name}: this edit changes`, formatTable(rows)),
+    section('The edit waits', waitsFor),
     section('What follows', effects),
+    section('Who loses access', preview.lostAccess),
     section('What the operator does first', plan === undefined ? [] : formatPlan(plan)),
     section('Not in the file. An apply keeps these, and `kubectl replace` removes them', formatTable(foreign)),
   ]);
@@ -121,8 +139,8 @@ function formatValue(value: unknown): string {
 const maxValueLength = 40;
 
 /** The predicted effects of a spec edit on the members, as sentences. */
-function formatForecast(found: Forecast, isRevocationPossible: boolean): readonly string[] {
-  const { joining, leaving, growing, modified, resized, notResized, replaced, restarted, times } = found;
+function formatForecast(found: Forecast): readonly string[] {
+  const { joining, leaving, growing, modified, resized, notResized, replaced, restarted, laterCauses, times } = found;
   const order = restarted.length === 1 ? '' : ', one at a time, the leader last';
   return [
     ...lineIf(joining > 0, `${pluralize(joining, 'new member joins', 'new members join')}.`),
@@ -147,6 +165,11 @@ function formatForecast(found: Forecast, isRevocationPossible: boolean): readonl
       `${pluralize(restarted.length, 'member restarts', 'members restart')}${order}: ${namesOf(restarted)}.`,
     ),
     ...lineIf(restarted.length > 0 && times > 1, `A member restarts up to ${String(times)} times.`),
+    ...lineIf(
+      replaced.length > 0 && times > 1,
+      `Each of them is replaced in turn: up to ${String(times)} replacements for each member.`,
+    ),
+    ...laterCauses.map((cause) => laterRestartReasons[cause]),
     ...lineIf(notResized !== undefined, `The change needs new Pods, because ${notResized ?? ''}.`),
     ...lineIf(
       resized.length > 0,
@@ -156,16 +179,15 @@ function formatForecast(found: Forecast, isRevocationPossible: boolean): readonl
       resized.length > 0,
       'A member still gets a new Pod if Kubernetes refuses, its node has no room, or a lower memory limit is too tight.',
     ),
-    ...lineIf(
-      replaced.length + restarted.length + resized.length === 0,
-      isRevocationPossible ? 'If a user loses read access, members with open watches restart.' : 'No member restarts.',
-    ),
+    ...lineIf(replaced.length + restarted.length + resized.length === 0, 'No member restarts.'),
   ];
 }
 
-/** Whether the changed fields decide who can read which keys. */
-const canRevoke = (o: Observed, changes: readonly FieldChange[]): boolean =>
-  isAuthOn(o) && wantsAuth(o) && changes.some(({ field }) => /^spec\.auth\.(?:users|roles|delegations)$/.test(field));
+const laterRestartReasons: Readonly<Record<LaterRestart, string>> = {
+  authentication: 'Members need new Pods once authentication is on, because open watches have no user until then.',
+  revocation: 'Members with open watches need new Pods, because a user loses read access.',
+  trust: 'Members need new Pods to trust other CAs, or to check other peers.',
+};
 
 const lineIf = (isSo: boolean, sentence: string): readonly string[] => (isSo ? [sentence] : []);
 

@@ -3,7 +3,7 @@ import { isInMemory } from '../controllers/cluster/assess/medium.ts';
 import { isVoter, leaderOf, voterCount } from '../controllers/cluster/assess/members.ts';
 import { isOutdated, needsNewPod } from '../controllers/cluster/assess/outdated.ts';
 import { isResizable, resizeImpossibleReason } from '../controllers/cluster/assess/rollout/resize.ts';
-import { currentTLS, wantedTLS } from '../controllers/cluster/assess/tls/tls.ts';
+import { currentTLS, hasCertificates } from '../controllers/cluster/assess/tls/tls.ts';
 import { upgradePath } from '../controllers/cluster/assess/versions/upgrade-path.ts';
 import { modificationOf } from '../controllers/cluster/assess/storage/attributes.ts';
 import {
@@ -18,6 +18,7 @@ import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { departureOf } from '../controllers/cluster/rules/membership/leaving.ts';
 import { clientModes, peerModes } from '../etcd/tls-arguments.ts';
 import { wholeQuantity } from '../values/quantity.ts';
+import { finalTLS, laterRestartsOf, stopsAskingForCertificates, type LaterRestart } from './later-restarts.ts';
 
 /** Which members a spec will still add, remove, resize, replace or restart. */
 export interface Forecast {
@@ -37,7 +38,9 @@ export interface Forecast {
   readonly replaced: readonly ObservedMember[];
   /** These members restart, in this order. The leader is last. */
   readonly restarted: readonly ObservedMember[];
-  /** How often a member restarts at most: etcd changes one minor version at a time, and TLS needs two steps. */
+  /** What restarts or replaces members only after a first step. */
+  readonly laterCauses: readonly LaterRestart[];
+  /** How often a member restarts, or is replaced, at most. */
   readonly times: number;
 }
 
@@ -50,13 +53,12 @@ export function forecast(o: Observed): Forecast | undefined {
   const later = withGrownVolumes(o, growing);
   const voters = later.members.filter(isVoter);
   const leaving = voters.filter((m) => departureOf(later, m)?.kind === 'Surplus');
-  const behind = voters.filter((m) => !leaving.includes(m) && needsChange(later, m));
-  const resized = behind.filter((m) => isResizable(later, m) && !needsTLSChangeOrMove(later, m));
+  const behind = voters.filter((m) => !leaving.includes(m) && restartCount(later, m) > 0);
+  const resized = behind.filter((m) => isResizable(later, m) && !needsMoreThanItsPodShows(later, m));
   const changing = behind.filter((m) => !resized.includes(m));
   const replaced = changing.filter((m) => needsReplacement(later, m));
   const isLast = (m: ObservedMember) => Number(m === leaderOf(later));
   const restarted = changing.filter((m) => !replaced.includes(m)).sort((a, b) => isLast(a) - isLast(b));
-  const times = Math.max(1, upgradePath(later)?.path.length ?? 0, ...restarted.map((m) => tlsRestartCount(later, m)));
   const joining = Math.max(0, wantedSize(o) - voterCount(o));
   const staying = voters.filter((m) => !leaving.includes(m) && !replaced.includes(m));
   return {
@@ -68,7 +70,8 @@ export function forecast(o: Observed): Forecast | undefined {
     notResized: resizeImpossibleReason(later, changing),
     replaced,
     restarted,
-    times,
+    laterCauses: [...new Set(changing.flatMap((m) => laterRestartsOf(later, m)))],
+    times: Math.max(1, ...changing.map((m) => restartCount(later, m))),
   };
 }
 
@@ -86,22 +89,39 @@ function withGrownVolumes(o: Observed, growing: readonly ObservedMember[]): Obse
   return { ...o, members };
 }
 
-/** Whether the member differs from the spec: it is outdated, or needs other TLS or other storage. */
-const needsChange = (o: Observed, m: ObservedMember): boolean => isOutdated(o, m) || needsTLSChangeOrMove(o, m);
+/** etcd changes one minor version at a time, and TLS needs two steps. Both go on in the same rollouts. */
+function restartCount(o: Observed, m: ObservedMember): number {
+  const differs = isOutdated(o, m) || storageReplacementReason(o, m) !== undefined || stopsAskingForCertificates(o, m);
+  const rollouts = Math.max(Number(differs), differs ? (upgradePath(o)?.path.length ?? 0) : 0, tlsRestartCount(o, m));
+  // Another change does not wait for new certificates, so it can restart the member before the first step of TLS.
+  const isAheadOfTLS = differs && !isResizable(o, m) && !hasCertificates(o, finalTLS(o));
+  return rollouts + Number(isAheadOfTLS) + laterRestartsOf(o, m).length;
+}
 
-const needsTLSChangeOrMove = (o: Observed, m: ObservedMember): boolean =>
-  tlsRestartCount(o, m) > 0 || storageReplacementReason(o, m) !== undefined;
+/** Whether the member needs a new Pod for a reason that `podDifferenceOf` does not see yet. */
+const needsMoreThanItsPodShows = (o: Observed, m: ObservedMember): boolean =>
+  tlsRestartCount(o, m) > 0 ||
+  storageReplacementReason(o, m) !== undefined ||
+  stopsAskingForCertificates(o, m) ||
+  laterRestartsOf(o, m).length > 0;
 
 /**
  * How often a member restarts until it uses TLS as the spec asks. `isOutdated` is false until the certificates exist.
  */
 function tlsRestartCount(o: Observed, m: ObservedMember): number {
   const now = currentTLS(m);
-  const wanted = wantedTLS(o);
-  return Math.max(
+  const wanted = finalTLS(o);
+  const steps = Math.max(
     Math.abs(peerModes.indexOf(now.peer) - peerModes.indexOf(wanted.peer)),
     Math.abs(clientModes.indexOf(now.client) - clientModes.indexOf(wanted.client)),
   );
+  // Only other members need the intermediate step.
+  return voterCount(o) === 1 &&
+    wantedSize(o) === 1 &&
+    o.cluster.spec.rollout.onlyMember === 'Restart' &&
+    !isInMemory(o, m)
+    ? Math.min(steps, 1)
+    : steps;
 }
 
 /**
@@ -110,5 +130,5 @@ function tlsRestartCount(o: Observed, m: ObservedMember): number {
  */
 const needsReplacement = (o: Observed, m: ObservedMember): boolean =>
   storageReplacementReason(o, m) !== undefined ||
-  (isInMemory(o, m) && needsNewPod(o, m)) ||
+  (isInMemory(o, m) && (needsNewPod(o, m) || needsMoreThanItsPodShows(o, m))) ||
   (wantedSize(o) === 1 && o.cluster.spec.rollout.onlyMember === 'Replace');

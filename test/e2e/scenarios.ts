@@ -56,6 +56,7 @@ import { upgradeDuringRollout } from './operator/upgrade-during-rollout.ts';
 import { upgradeWithOmittedTLS } from './operator/upgrade-omitted-tls.ts';
 import { orphaned } from './lifecycle/orphaned-members.ts';
 import { closedByDefault, closedWithPasswords } from './auth/closed-from-the-start.ts';
+import { firstSwitch } from './auth/first-switch.ts';
 import { revokedAfterRecovery, revokedWatch } from './auth/revocation.ts';
 import { passwordOnly, passwordOnlyChange } from './auth/password-only.ts';
 import { paused } from './lifecycle/pause.ts';
@@ -193,6 +194,7 @@ export const scenarios: readonly Scenario[] = [
   manyUsers,
   closedByDefault,
   closedWithPasswords,
+  firstSwitch,
   passwordOnly,
   passwordOnlyChange,
   passwords,

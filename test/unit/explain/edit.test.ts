@@ -1,7 +1,6 @@
 // What is said about an edit before it is applied: the operator then does exactly that.
 // @level extended
 import { describe, expect, test } from '@jest/globals';
-import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { dumpOf } from '../../../src/explain/dump.ts';
 import { withEdit } from '../../../src/explain/edit.ts';
 import { explainEdit } from '../../support/edit-preview.ts';
@@ -132,17 +131,6 @@ describe('the text', () => {
   ])('%s', async (_, spec, changes) => {
     const { observed, cluster } = await edited(spec, changes);
     expect(explainEdit(dumpOf(observed), cluster)).toMatchSnapshot();
-  });
-
-  test('says that the removal of a user can restart members', async () => {
-    const { observed, cluster } = await edited({}, { auth: { enabled: true, users: [] } });
-    const auth = { enabled: true, users: [{ name: 'app', certificate: true }] };
-    const withUser: Observed = {
-      ...observed,
-      cluster: { ...observed.cluster, spec: { ...observed.cluster.spec, auth } },
-      auth: { at: observed.now, entries: [{ kind: 'Enabled' }], passwords: {} },
-    };
-    expect(explainEdit(dumpOf(withUser), cluster)).toContain('members with open watches restart');
   });
 
   test('lists what others have set apart from the changes, and no default', async () => {

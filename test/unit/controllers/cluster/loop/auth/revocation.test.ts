@@ -235,7 +235,8 @@ describe('the second revocation of a day', () => {
   test('waits for a day if it is stored without a cause', async () => {
     await editSpec(env, { auth: { users: [] } });
     await untilQuiet(env, operator);
-    await env.others.patch(etcdClusters, at, { metadata: {}, status: { revocation: { cause: null } } }, 'status');
+    const patch = { metadata: {}, status: { revocation: { cause: null } } };
+    await env.others.patch(etcdClusters, at, patch, 'status');
     expect(await after(23 * hourMs)).toEqual(none);
     expect(await after(hourMs)).toEqual(all);
   });
@@ -261,7 +262,7 @@ describe('the second revocation of a day', () => {
     ['a user of the spec', () => editSpec(env, { auth: { users: [] } })],
     ['an EtcdUser', () => removeUser(env, 'prod/own')],
   ])('restarts each member once if etcd keeps refusing to remove %s', async (_, revoke) => {
-    env.etcd.changeAuthentication = () => Promise.reject(etcdRefusal('Refused', 'refused'));
+    Object.assign(env.etcd, { changeAuthentication: () => Promise.reject(etcdRefusal('Refused', 'refused')) });
     watchAllMembers(env);
     await revoke();
     const evictions = () => operator.writes.filter((write) => write === 'evict Pod').length;
