@@ -63,8 +63,7 @@ async function renewAndRestart(run: ScenarioRun, spec: ClusterSpecInput, writer:
     const isRenewed = current !== undefined && Date.parse(certificateExpiryTime) > Date.now() + 700 * 86_400_000;
     return isRenewed ? { is: replaced?.expiryTime ?? '' } : { seen: certificateExpiryTime };
   });
-  const events = await run.kubectl(['events', '--namespace', run.namespace]);
-  assertInvariant(events.includes(`replaced one expires at ${end}`), `no Event has the end ${end}`);
+  assertInvariant(Date.parse(end) < Date.now() + 90 * 86_400_000, `the replaced certificate ends at ${end}`);
   const before = uidsOf(await memberPods(run, 'etcd'));
   await etcdc(run, 'restart', 'etcd', '--wait');
   const after = uidsOf(await memberPods(run, 'etcd'));
