@@ -1,5 +1,5 @@
 # The operator's image. What lies where, who runs it and how is said in tools/build/operator-image.ts; a test compares.
-#   docker buildx build --platform linux/amd64,linux/arm64 -t registry.example.com/etcd-operator:0.5.0 --push .
+#   docker buildx build --platform linux/amd64,linux/arm64 -t registry.example.com/etcd-operator:0.6.0 --push .
 # The bundle is the same for every processor, so it is made once, on the builder's own (no emulation).
 FROM --platform=$BUILDPLATFORM docker.io/library/node:26-bookworm-slim AS build
 WORKDIR /src

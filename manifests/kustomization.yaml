@@ -12,4 +12,4 @@ resources:
 images:
   - name: set-your-image-in/manifests/kustomization.yaml/newName
     newName: set-your-image-in/manifests/kustomization.yaml/newName
-    newTag: 0.5.0
+    newTag: 0.6.0

@@ -90,8 +90,8 @@ Examples
   npm test
   npm test -- --all --shard 3/8
   npm test -- --only scale --only drain
-  npm test -- --existing --operator-image registry.example.com/etcd-operator:0.5.0 \\
-    --writer-image registry.example.com/etcd-writer:0.5.0`,
+  npm test -- --existing --operator-image registry.example.com/etcd-operator:0.6.0 \\
+    --writer-image registry.example.com/etcd-writer:0.6.0`,
   },
   mutants: {
     summary: 'gives the plan one fault after another: simulated clusters must notice each',
@@ -208,7 +208,7 @@ Examples
   npm run cluster -- load operator etcd-3.6
   npm run cluster -- kubectl apply --server-side -k manifests
   npm run cluster -- kubectl -n etcd-operator-system set image deployment/etcd-operator \\
-    '*=etcdoperator.dev/etcd-operator:0.5.0'
+    '*=etcdoperator.dev/etcd-operator:0.6.0'
   npm run cluster -- run bash
   npm run cluster -- --name second up
   npm run cluster -- down`,

@@ -2,8 +2,8 @@ apiVersion: v2
 name: etcd-operator
 description: Runs etcd clusters on Kubernetes. It never loses an acknowledged write, and always says what it waits for.
 type: application
-version: 0.5.0
-appVersion: 0.5.0
+version: 0.6.0
+appVersion: 0.6.0
 kubeVersion: '>=1.30.0-0'
 keywords: [etcd, operator, database, backup]
 maintainers:

@@ -1,5 +1,5 @@
 # The recording writer, for `npm test -- --existing` and `npm run demo -- --existing` on a cluster that can't take a local image.
-#   docker buildx build --platform linux/amd64,linux/arm64 -t registry.example.com/etcd-writer:0.5.0 --push tools/writer
+#   docker buildx build --platform linux/amd64,linux/arm64 -t registry.example.com/etcd-writer:0.6.0 --push tools/writer
 FROM --platform=$BUILDPLATFORM docker.io/library/golang:1.27 AS build
 ARG TARGETARCH
 WORKDIR /src

@@ -9,7 +9,7 @@ spec:
   source:
     repoURL: registry.example.com/team/charts
     chart: etcd-operator
-    targetRevision: 0.5.0
+    targetRevision: 0.6.0
   destination:
     server: https://kubernetes.default.svc
     namespace: etcd-operator-system
