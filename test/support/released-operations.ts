@@ -3,7 +3,7 @@
 import { etcdOperations } from '../../src/crd/kinds.ts';
 import { listAll, nextTick } from './loop/lifecycle.ts';
 import { TestEnv } from './loop/loop.ts';
-import { releasedLines } from './released.ts';
+import { releasedLines, type Release } from './released.ts';
 
 /** One recorded method call on the test environment or one of its fakes, from a fixture of the previous release. */
 interface RecordedCall {
@@ -26,8 +26,8 @@ export interface InterruptedOperation {
   readonly after: string;
 }
 
-const readRecording = (name: string): readonly RecordedCall[] =>
-  releasedLines(`${name}.jsonl.zst`).map((line) => JSON.parse(line, withBigints));
+const readRecording = (name: string, release?: Release): readonly RecordedCall[] =>
+  releasedLines(`${name}.jsonl.zst`, release).map((line) => JSON.parse(line, withBigints));
 
 /** A dry run has changed nothing, and the fakes can have become stricter since. */
 const isDryRun = (argument: unknown): boolean => Object(argument).dryRun === true;
@@ -80,10 +80,10 @@ export async function interruptedChanges(name: string): Promise<readonly Interru
   return copies;
 }
 
-/** The test environment at the end of such a recording. */
-export async function finishedChange(name: string): Promise<TestEnv> {
+/** The test environment at the end of such a recording, by default of the previous release. */
+export async function finishedChange(name: string, release?: Release): Promise<TestEnv> {
   let last: TestEnv | undefined;
-  for await (const { env } of replay(readRecording(`changes/${name}`))) last = env;
+  for await (const { env } of replay(readRecording(`changes/${name}`, release))) last = env;
   if (last === undefined) throw new Error(`the recording ${name} is empty`);
   return last;
 }

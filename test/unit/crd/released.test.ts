@@ -8,20 +8,7 @@ import { breakingChanges, crdOutlineOf, type Keywords, type CrdElement } from '.
 import { releasedLines, releasedPath } from '../../support/released.ts';
 
 /** Changes that are made on purpose. Stored objects have these values, so only a new manifest means something else. */
-const changedDefaults = new Set(
-  [
-    'tls.client',
-    'tls.client.mode',
-    'tls.peer',
-    'tls.peer.mode',
-    'auth.enabled',
-    'networkPolicy.enabled',
-    'deletionPolicy',
-    'template.spec.deletionPolicy',
-    'immediate',
-    'startingDeadline',
-  ].map((field) => `v1alpha1.spec.${field}: default`),
-);
+const changedDefaults = new Set(['tls.duration', 'tls.renewBefore'].map((field) => `v1alpha1.spec.${field}: default`));
 
 test.each(readdirSync(releasedPath('crd')))('the CRD breaks nothing of %s', (file) => {
   const released = releasedLines(`crd/${file}`).map((line): CrdElement => JSON.parse(line));

@@ -1,18 +1,18 @@
 // What the previous release has begun without an EtcdOperation ends under this version, and what it has finished stays
 // as it is.
 import { expect, test } from '@jest/globals';
-import { claimKind, podKind, secretKind } from '../../../src/kube/objects.ts';
+import { claimKind, podKind, secretKind, type Secret } from '../../../src/kube/objects.ts';
 import { snapshotEntries } from '../../support/fakes/restore.ts';
 import { CertificateControllerHarness, withCertificates } from '../../support/loop/certificates.ts';
-import { identityOf, listAll } from '../../support/loop/lifecycle.ts';
+import { identityOf, listAll, uidsOf } from '../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, reconcileUntil, untilSettled } from '../../support/loop/loop-end.ts';
-import { at, TestOperator, type TestEnv } from '../../support/loop/loop.ts';
+import { at, TestEnv, TestOperator } from '../../support/loop/loop.ts';
 import { PeerPorts } from '../../support/loop/peer-ports.ts';
 import { SecuredCluster } from '../../support/loop/secured-cluster.ts';
 import { namesIn, runReconciles, statusIn } from '../../support/loop/standbys.ts';
 import { SteppingClock } from '../../support/loop/stepping-clock.ts';
 import { finishedChange, interruptedChanges, type InterruptedOperation } from '../../support/released-operations.ts';
-import { releasedText } from '../../support/released.ts';
+import { previousRelease, releasedText } from '../../support/released.ts';
 import { sampleOf, sampleOneIn } from '../../support/sampling.ts';
 
 const slowMachine = 240_000;
@@ -97,21 +97,60 @@ test(
   slowMachine,
 );
 
-test.each(['no-tls', 'client-tls', 'users', 'peer-issuer', 'supplied-ca'])(
-  'after %s, no Pod and no Secret is replaced',
-  async (name) => {
-    const env = await finishedChange(name);
-    const stateOf = async () => ({
-      ...(await identityOf(env)),
-      secrets: (await listAll(env, secretKind)).map(({ metadata, data }) => [metadata?.name, data]),
-    });
-    const before = await stateOf();
-    const cluster = new SecuredCluster(env);
-    await untilIdle(cluster, new PeerPorts(cluster));
-    expect(await stateOf()).toEqual(before);
-    expect(before.pods).toHaveLength(3);
-  },
+test(
+  'a scale-in ends, also from a member that was stopped for its removal',
+  async () =>
+    fromEachPoint(sampleOneIn(2, await interruptedChanges('scale-in')), async (env, after) => {
+      await untilSettled(env, new SecuredCluster(env).operator);
+      await expectCompleteCluster(env, 3, after);
+    }),
+  slowMachine,
 );
+
+test(
+  'a revocation restarts each member once',
+  async () => {
+    const points = await interruptedChanges('revocation');
+    const watched = await uidsOf(points[0]?.env ?? new TestEnv(), podKind);
+    expect(watched).toHaveLength(3);
+    await fromEachPoint(sampleOneIn(2, points), async (env, after) => {
+      const restarted = (await uidsOf(env, podKind)).filter((uid) => !watched.includes(uid));
+      const cluster = new SecuredCluster(env);
+      await cluster.settle();
+      await cluster.settle(60_000);
+      const pods = await uidsOf(env, podKind);
+      expect({ after, left: pods.filter((uid) => watched.includes(uid)) }).toEqual({ after, left: [] });
+      expect({ after, pods }).toEqual({ after, pods: expect.arrayContaining(restarted) });
+      await expectCompleteCluster(env, 3, after);
+    });
+  },
+  slowMachine,
+);
+
+const storedClusters = ['no-tls', 'client-tls', 'users', 'peer-issuer', 'supplied-ca'];
+
+test.each([
+  ...storedClusters.map((name) => [name, '63d94ddaf'] as const),
+  ...[...storedClusters, 'default', 'tenants'].map((name) => [name, previousRelease] as const),
+])('after %s of %s, no Pod, CA or password is replaced', async (name, release) => {
+  const env = await finishedChange(name, release);
+  // Without `tls`, the spec has no stored duration, so certificates can be renewed for the default of this version.
+  const keepsCertificates = (await env.cluster()).spec.tls !== undefined;
+  const lastingDataOf = ({ metadata: { name: secret = '' } = {}, data = {} }: Secret) => [
+    secret,
+    Object.entries(data).filter(([key]) => keepsCertificates || secret.endsWith('-ca') || !key.startsWith('tls.')),
+  ];
+  const stateOf = async () => ({
+    ...(await identityOf(env)),
+    endpoint: (await statusIn(env)).endpoint,
+    secrets: (await listAll(env, secretKind)).map(lastingDataOf),
+  });
+  const before = await stateOf();
+  const cluster = new SecuredCluster(env);
+  await untilIdle(cluster, new PeerPorts(cluster));
+  expect(await stateOf()).toEqual(before);
+  expect(before.pods).toHaveLength(3);
+});
 
 test.each([0, 600_000, -600_000])(
   'the timers in the Lease continue under their names, with a step of %i ms',

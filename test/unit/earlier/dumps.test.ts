@@ -7,12 +7,9 @@ import { releasedPath, releasedText } from '../../support/released.ts';
 
 const reasons = readdirSync(releasedPath('dumps')).map((file) => file.replace('.json.zst', ''));
 
-/** The settled cluster has users, whose list this version first stores in etcd. */
-const planNow = (reason: string): string => (reason === 'Settled' ? 'ChangingUsers' : reason);
-
 test.each(reasons)('a dump with the plan %s', (reason) => {
   const text = explain(readDump(releasedText(`dumps/${reason}.json.zst`)));
-  expect(/^Plan\n +\w+ (\w+)$/m.exec(text)?.[1]).toBe(planNow(reason));
+  expect(/^Plan\n +\w+ (\w+)$/m.exec(text)?.[1]).toBe(reason);
   expect(text).not.toContain('FAULT');
 });
 

@@ -98,12 +98,15 @@ test('the Lease says how many shards each replica serves', () => {
   expect([replicaOwning(lease, 'prod'), replicaOwning(lease, 'default')]).toEqual(['a', 'b']);
 });
 
-test.each(['bc0428a2', 'e83b45fb'] as const)('the timers of %s for a member that is down continue', (release) => {
-  const note = releasedText('notes/timers.json', release);
-  const memory = new ClusterMemory(() => true);
-  memory.inherit(note, { now: () => 0 });
-  expect(JSON.parse(memory.handoverState({ now: () => 0 }) ?? '')).toEqual(JSON.parse(note));
-});
+test.each(['bc0428a2', 'e83b45fb', '63d94ddaf'] as const)(
+  'the timers of %s for a member that is down continue',
+  (release) => {
+    const note = releasedText('notes/timers.json', release);
+    const memory = new ClusterMemory(() => true);
+    memory.inherit(note, { now: () => 0 });
+    expect(JSON.parse(memory.handoverState({ now: () => 0 }) ?? '')).toEqual(JSON.parse(note));
+  },
+);
 
 test('the notes of a CA rotation, of missing data and of a recorder out of memory are read', () => {
   const { trust, snapshot, recorder } = JSON.parse(releasedText('notes/annotated.json', '492795a5'));

@@ -3,6 +3,7 @@
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../src/crd/labels.ts';
 import { podKind, serviceKind } from '../../../src/kube/objects.ts';
+import { CertificateControllerHarness, withCertificates } from '../../support/loop/certificates.ts';
 import { uidsOf } from '../../support/loop/lifecycle.ts';
 import { listObjects, statusIn } from '../../support/loop/standbys.ts';
 import { snapshotEntries } from '../../support/fakes/restore.ts';
@@ -18,13 +19,14 @@ const slowMachine = 240_000;
 /** Runs the current controllers until the operation has succeeded and the cluster is settled. */
 async function finish(env: TestEnv, after: string): Promise<void> {
   const operator = new TestOperator(env);
+  const both = withCertificates(operator, new CertificateControllerHarness(env));
   const resultOf = async () => (await operationOf(env, 'go'))?.status?.result;
   await reconcileUntil(
     env,
-    withOperations(operator, new OperationControllerHarness(env)),
+    withOperations(both, new OperationControllerHarness(env)),
     async () => (await resultOf()) !== undefined,
   );
-  await untilSettled(env, operator);
+  await untilSettled(env, both);
   const end = { after, result: await resultOf(), errors: operator.errors, violations: env.etcd.violations };
   expect(end).toEqual({ after, result: 'Succeeded', errors: [], violations: [] });
 }
