@@ -1397,7 +1397,6 @@ test/unit/controllers/cluster/loop/auth/token-type.test.ts:
   - members never mix simple tokens and JWT
 test/unit/controllers/operation/names-secret.test.ts:
   - no status, Event, log line or termination message has a name of a key from the data
-  - the names in a status of 0.4.0 are in the Secret before they leave the status
 test/unit/agent/usage/report.test.ts:
   - a report fits into one log line, whatever the names are
 test/contract/usage/usage.test.ts:

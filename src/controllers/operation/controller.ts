@@ -18,7 +18,7 @@ import { startController, type ControllerDefinition } from '../runtime/generic-c
 import { clockOf, type ControllerOptions } from '../runtime/options.ts';
 import type { GuardedWriter } from '../runtime/status.ts';
 import { agentNotStarted } from './agent.ts';
-import { prepareNamesSecret, saveFoundNames, saveStoredNames } from './names-secret.ts';
+import { prepareNamesSecret, saveFoundNames } from './names-secret.ts';
 import { observeOperation, type OperationSources } from './observe.ts';
 import type { ObservedOperation } from './observed.ts';
 import { planOperation, type OperationPlan } from './plan.ts';
@@ -93,7 +93,6 @@ async function saveNames(
   plan: OperationPlan,
 ): Promise<OperationPlan> {
   if (operation.metadata?.deletionTimestamp !== undefined) return plan;
-  await saveStoredNames(writer, operation);
   return 'reason' in plan ? saveFoundNames(writer, operation, plan) : plan;
 }
 

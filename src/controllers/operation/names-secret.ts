@@ -6,7 +6,13 @@ import {
   namesFolder,
   newEncryptionKey,
 } from '../../agent/protocol/encrypted-result.ts';
-import { hasNames, isAboutKeys, namesSecretOf, namingFields, resultKeyOf } from '../../crd/helpers/key-names.ts';
+import {
+  isAboutKeys,
+  namesSecretOf,
+  namingFields,
+  resultKeyOf,
+  type NamingField,
+} from '../../crd/helpers/key-names.ts';
 import type { EtcdOperation, OperationType } from '../../crd/schema/etcdoperation.ts';
 import { errorMessage, isKubeRejection } from '../../errors.ts';
 import { orAbsent } from '../../kube/absent.ts';
@@ -49,24 +55,20 @@ export async function prepareNamesSecret(writer: GuardedWriter, operation: EtcdO
   if (namingTypes.includes(operation.spec.type)) await ensureSecret(writer, operation).catch(refusalOf);
 }
 
-type Results = Pick<OperationProgress, 'found' | 'encrypted'>;
-
-/** Writes the whole results to the Secret. Resolves to why they are not there, if so. */
+/** Writes the agent's whole result to the Secret. Resolves to why it is not there, if so. */
 async function save(
   writer: GuardedWriter,
   operation: EtcdOperation,
-  { found = {}, encrypted }: Results,
+  field: NamingField,
+  encrypted: string | undefined,
 ): Promise<string | undefined> {
   const { data: { [encryptionKeyName]: key = '' } = {} } = await ensureSecret(writer, operation);
-  const decrypted = encrypted && decryptResult(encrypted, Buffer.from(key, 'base64'));
-  const entries = namingFields.flatMap((field) => {
-    const json = hasNames(found, field) ? JSON.stringify(found[field]) : found[field] && decrypted;
-    return json ? [[resultKeyOf(field), Buffer.from(json).toString('base64')] as const] : [];
-  });
-  if (entries.length === 0) return 'the agent did not have the key in this Secret';
+  const json = encrypted && decryptResult(encrypted, Buffer.from(key, 'base64'));
+  if (!json) return 'the agent did not have the key in this Secret';
   const at = placeOf(operation);
+  const data = { [resultKeyOf(field)]: Buffer.from(json).toString('base64') };
   writer.mayWrite(at.namespace);
-  await writer.kube.patch(secretKind, at, { metadata: {}, data: Object.fromEntries(entries) });
+  await writer.kube.patch(secretKind, at, { metadata: {}, data });
   return undefined;
 }
 
@@ -76,10 +78,10 @@ export async function saveFoundNames(
   operation: EtcdOperation,
   progress: OperationProgress,
 ): Promise<OperationProgress> {
-  const { found = {}, kind, message } = progress;
+  const { found = {}, encrypted, kind, message } = progress;
   const field = namingFields.find((each) => isAboutKeys(found, each));
   if (field === undefined) return progress;
-  const why = await save(writer, operation, progress).catch(refusalOf);
+  const why = await save(writer, operation, field, encrypted).catch(refusalOf);
   const secret = namesSecretOf(operation);
   const where =
     why === undefined
@@ -88,11 +90,4 @@ export async function saveFoundNames(
           `The names of keys are left out, because the operator could not put them into Secret ${secret}: ${why}`,
         );
   return kind === 'succeeded' ? { ...progress, message: `${message} ${where}` } : progress;
-}
-
-/** Saves the names in a status that 0.4.0 has written. The next status lacks them, also after a refusal. */
-export async function saveStoredNames(writer: GuardedWriter, operation: EtcdOperation): Promise<void> {
-  const { status } = operation;
-  if (status !== undefined && namingFields.some((field) => hasNames(status, field)))
-    await save(writer, operation, { found: status }).catch(refusalOf);
 }

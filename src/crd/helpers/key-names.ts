@@ -1,7 +1,6 @@
 // The results of EtcdOperations that name keys. The role `view` reads each status, so the status has only the figures,
 // and a Secret of the operation has the whole result. Pure.
 import type { KubeObject } from '../../kube/objects.ts';
-import { deepEqual } from '../../values/deep-equal.ts';
 import type { EtcdOperationStatus } from '../schema/etcdoperation.ts';
 import type { KeyRestoreOutcome } from '../schema/keys.ts';
 import type { UsageReport } from '../schema/usage.ts';
@@ -56,10 +55,6 @@ export function statusWithoutNames<S extends NamingResults>(status: S): S {
     ...(restored && { restored: outcomeWithoutNames(restored) }),
   };
 }
-
-/** Whether this field has names itself, as 0.4.0 and its agents have written it. */
-export const hasNames = (status: NamingResults, field: NamingField): boolean =>
-  !deepEqual(status[field], statusWithoutNames(status)[field]);
 
 /** Whether the whole result of this field has any names. */
 export function isAboutKeys(status: NamingResults, field: NamingField): boolean {

@@ -1,7 +1,7 @@
 // Which EtcdCluster an EtcdOperation is for. Its spec has only a name, and a later cluster can have the same one. Pure.
 // Danger avoided: an operation that a deleted cluster has left restarts, rotates or restores its successor.
 import type { KubeObject } from '../../kube/objects.ts';
-import { clockSkewToleranceMs, isCreatedAfter, parseTimeMs } from '../../values/time.ts';
+import { isCreatedAfter, parseTimeMs } from '../../values/time.ts';
 import { labels } from '../labels.ts';
 import type { EtcdOperation } from '../schema/etcdoperation.ts';
 
@@ -17,15 +17,10 @@ export const clusterUIDOf = ({ metadata, status }: EtcdOperation): string | unde
 
 /** Whether the operation is for a cluster that is gone. `cluster`: the one that has its `spec.clusterName` now. */
 export function isLeftoverOperation(operation: EtcdOperation, cluster: KubeObject | undefined): boolean {
-  const { metadata, status } = operation;
   const uid = clusterUIDOf(operation);
   if (uid !== undefined) return uid !== cluster?.metadata?.uid;
-  if (cluster === undefined) return status?.startTime !== undefined;
-  // A start without a UID is from before an upgrade of the operator. The cluster existed then.
-  const latestCreation =
-    status?.startTime === undefined
-      ? parseTimeMs(metadata?.creationTimestamp ?? '') + maxWaitForClusterMs
-      : parseTimeMs(status.startTime) + clockSkewToleranceMs;
+  if (cluster === undefined) return false;
+  const latestCreation = parseTimeMs(operation.metadata?.creationTimestamp ?? '') + maxWaitForClusterMs;
   return isCreatedAfter(parseTimeMs(cluster.metadata?.creationTimestamp ?? ''), latestCreation);
 }
 

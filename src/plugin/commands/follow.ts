@@ -1,5 +1,5 @@
 // Creates an EtcdOperation, and prints its progress until it has ended.
-import { hasNames, isAboutKeys, namesSecretOf, resultKeyOf, type NamingField } from '../../crd/helpers/key-names.ts';
+import { isAboutKeys, namesSecretOf, resultKeyOf, type NamingField } from '../../crd/helpers/key-names.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation, EtcdOperationStatus } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations, group } from '../../crd/kinds.ts';
@@ -51,7 +51,7 @@ export async function resultWithNames<F extends NamingField>(
   status: EtcdOperationStatus,
   field: F,
 ): Promise<EtcdOperationStatus[F]> {
-  if (!isAboutKeys(status, field) || hasNames(status, field)) return status[field];
+  if (!isAboutKeys(status, field)) return status[field];
   const name = namesSecretOf(operation);
   const found = await kubectl.tryRead([
     'get',

@@ -1,9 +1,11 @@
 // RestoreKeys and ListChanges in the controller: which agent runs when, and what the status says.
 import { describe, expect, test } from '@jest/globals';
+import { encryptionKeyName, encryptResult } from '../../../../src/agent/protocol/encrypted-result.ts';
 import { agentContainer, type AgentAnswer } from '../../../../src/agent/protocol/task.ts';
-import type { RestoreKeys } from '../../../../src/crd/schema/keys.ts';
+import { namesSecretOf, outcomeWithoutNames } from '../../../../src/crd/helpers/key-names.ts';
+import type { KeyRestoreOutcome, RestoreKeys } from '../../../../src/crd/schema/keys.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';
-import { podKind } from '../../../../src/kube/objects.ts';
+import { podKind, secretKind } from '../../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import { keyChangesStatus, restoreKeysOutcome } from '../../../support/builders/outcomes.ts';
 import { failedAnswer } from '../../../support/loop/snapshots.ts';
@@ -12,16 +14,22 @@ import { ask, at, type Asked } from '../../../support/loop/agent-operations.ts';
 const restoring = (more: Partial<RestoreKeys> = {}, clusterID = 'cafe') =>
   ask({ clusterID, restoreKeys: { prefix: '/shop/', target: 'Time', time: '2025-12-31T10:14:59Z', ...more } });
 
+/** Ends the agent with this outcome, whose names it encrypts with the key in the operation's Secret. */
+async function agentReports(asked: Asked, outcome: KeyRestoreOutcome): Promise<string> {
+  const name = namesSecretOf(await asked.env.others.get(etcdOperations, at));
+  const { data } = await asked.env.others.get(secretKind, { ...at, name });
+  const encrypted = encryptResult(outcome, Buffer.from(data?.[encryptionKeyName] ?? '', 'base64'));
+  return asked.agentEnds({ ok: true, outcome: outcomeWithoutNames(outcome), encrypted });
+}
+
 test('the status has the preview before an agent can write, and no agent follows the end', async () => {
   const asked = await restoring({ decryptionSecret: 'identity' });
   expect(await asked.pass()).toBe('Open ReadingHistory');
   expect(await asked.tasks()).toEqual([expect.not.objectContaining({ previewRevision: expect.anything() })]);
   expect(JSON.stringify(await asked.agents())).toContain('"secretName":"identity"');
-  expect(await asked.agentEnds({ ok: true, outcome: restoreKeysOutcome })).toBe('Open RestoringKeys');
+  expect(await agentReports(asked, restoreKeysOutcome)).toBe('Open RestoringKeys');
   expect(await asked.tasks()).toMatchObject([{ previewRevision: 70, overwrite: false, quota: 1.5 * 2 ** 30 }]);
-  expect(await asked.agentEnds({ ok: true, outcome: { ...restoreKeysOutcome, comparedRevision: 80 } })).toBe(
-    'Succeeded Succeeded',
-  );
+  expect(await agentReports(asked, { ...restoreKeysOutcome, comparedRevision: 80 })).toBe('Succeeded Succeeded');
   expect(await asked.status()).toMatchObject({ preview: { comparedRevision: 70 }, restored: { comparedRevision: 80 } });
   expect((await asked.status())?.message).toMatchSnapshot();
   expect([await asked.agents(), asked.errors]).toEqual([[], []]);
@@ -51,7 +59,7 @@ test('a dry run never gets an agent that writes, and warns of a prefix without a
   const asked = await restoring({ prefix: '/shop', dryRun: true, previewRevision: 5, overwrite: true });
   await asked.pass();
   expect(await asked.tasks()).toEqual([expect.not.objectContaining({ previewRevision: 5 })]);
-  expect(await asked.agentEnds({ ok: true, outcome: restoreKeysOutcome })).toBe('Succeeded Succeeded');
+  expect(await agentReports(asked, restoreKeysOutcome)).toBe('Succeeded Succeeded');
   expect((await asked.status())?.message).toMatchSnapshot();
 });
 
@@ -60,7 +68,7 @@ test('the agent that writes a namespace gets the target of the preview, and noth
   const asked = await ask({ clusterID: 'cafe', restoreKeys: keys });
   await asked.pass();
   expect(await asked.tasks()).toEqual([expect.not.objectContaining({ moment: expect.anything() })]);
-  await asked.agentEnds({ ok: true, outcome: { ...restoreKeysOutcome, kubernetesNamespace: { revision: 41 } } });
+  await agentReports(asked, { ...restoreKeysOutcome, kubernetesNamespace: { revision: 41 } });
   const moment = { target: 'Revision', revision: '41' };
   expect(await asked.tasks()).toEqual([expect.objectContaining({ keys, moment, previewRevision: 70 })]);
 });
@@ -194,7 +202,7 @@ test('the status has the amounts in the log of the agent, without an Event, and 
   }
   expect((await asked.status())?.progress).toMatchObject({ done: 200, total: 500, secondsLeft: 30 });
   expect(asked.events).toHaveLength(events);
-  await asked.agentEnds({ ok: true, outcome: restoreKeysOutcome });
+  await agentReports(asked, restoreKeysOutcome);
   expect((await asked.status())?.progress).toBeUndefined();
 });
 

@@ -25,7 +25,6 @@ const operationWith = (status: object, its = {}): EtcdOperation => ({
   spec: restartSpec(),
   status: { observedGeneration: 1, ...status },
 });
-const begun = { startTime: time('12:00:00') };
 
 test.each([
   ['that has seen this cluster', operationWith({ clusterUID: 'now' }), clusterOf('09:00:00'), false],
@@ -35,9 +34,6 @@ test.each([
   ['that waits for its cluster', operationWith({}), undefined, false],
   ['that was applied just before its cluster', operationWith({}), clusterOf('10:05:00'), false],
   ['that has waited for hours', operationWith({}), clusterOf('13:00:00'), true],
-  ['that the previous release has begun on this cluster', operationWith(begun), clusterOf('12:00:00'), false],
-  ['that it has begun on an earlier one', operationWith(begun), clusterOf('12:01:00'), true],
-  ['that it has begun on one that is gone', operationWith(begun), undefined, true],
 ])('an operation %s', (_, operation, cluster, isLeftover) => {
   expect(isLeftoverOperation(operation, cluster)).toBe(isLeftover);
 });

@@ -11,7 +11,6 @@ import { etcdOperations } from '../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../src/errors.ts';
 import { orAbsent } from '../../../../src/kube/absent.ts';
 import { secretKind } from '../../../../src/kube/objects.ts';
-import { rfc3339 } from '../../../../src/values/time.ts';
 import { restoreKeysOutcome } from '../../../support/builders/outcomes.ts';
 import { tenantsReport } from '../../../support/builders/usage.ts';
 import { ask, Asked, at } from '../../../support/loop/agent-operations.ts';
@@ -111,23 +110,4 @@ describe('a Secret', () => {
     expect(await keysAgentEnds(asked)).toBe('Succeeded Succeeded');
     expect(await savedResults(asked)).toEqual({});
   });
-
-  test('gets the names from the status of 0.4.0, which keeps them while Kubernetes is down', async () => {
-    const asked = await ask({ type: 'AnalyzeUsage' });
-    const results = { usage: tenantsReport, preview: restoreKeysOutcome };
-    const status = { observedGeneration: 1, completionTime: rfc3339(asked.env.now), result: 'Succeeded', ...results };
-    const patch = { metadata: {}, status };
-    await asked.env.others.patch(etcdOperations, at, patch, 'status');
-    await withFailingSecrets(asked, new KubeError('Unavailable', 'no connection')).pass();
-    expect(await asked.status()).toEqual(status);
-    await asked.pass();
-    expect(await savedResults(asked)).toEqual({ 'usage.json': tenantsReport, 'preview.json': restoreKeysOutcome });
-  });
-});
-
-test('the names from an agent of 0.4.0 go to the Secret too', async () => {
-  const asked = await ask({ clusterID: 'cafe', restoreKeys: { ...restoreKeys, dryRun: true } });
-  await asked.pass();
-  await asked.agentEnds({ ok: true, outcome: restoreKeysOutcome });
-  expect(await savedResults(asked)).toEqual({ 'preview.json': restoreKeysOutcome });
 });
