@@ -81,7 +81,7 @@ spec:
             - rule: size(self.metadata.name) <= 50 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: the name must start with a letter and have at most 50 lower case letters, digits and dashes. The name is part of DNS names
             - rule: "!has(oldSelf.status) || (!has(oldSelf.status.clusterID) && (!has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime))) || !isQuantity(string(self.spec.storage.size)) || !isQuantity(string(oldSelf.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 || (has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) && quantity(string(self.spec.storage.size)).compareTo(quantity(oldSelf.status.volumeSize)) >= 0) || (self.spec.storage.updatePolicy == 'Replace' && self.spec.storage.medium == 'Disk' && has(oldSelf.status.volumeSize) && has(oldSelf.status.recordedStorage))"
-              message: storage.size cannot be lower than status.volumeSize. To shrink volumes, also set storage.updatePolicy to Replace. That needs operator 0.4.0, and does not work for data in memory
+              message: storage.size cannot be lower than status.volumeSize. To shrink volumes, also set storage.updatePolicy to Replace. That does not work for data in memory
               fieldPath: .spec.storage.size
             - rule: "!has(oldSelf.status) || (!has(oldSelf.status.clusterID) && (!has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime))) || self.spec.storage.updatePolicy == 'Replace' || (has(self.spec.storage.storageClassName) == has(oldSelf.spec.storage.storageClassName) && (!has(self.spec.storage.storageClassName) || self.spec.storage.storageClassName == oldSelf.spec.storage.storageClassName))"
               message: "storage.storageClassName can be changed only with storage.updatePolicy Replace: new members then replace all members. Set updatePolicy to Replace, or keep the class"
@@ -2967,7 +2967,7 @@ spec:
                     hop:
                       type: string
                       maxLength: 32
-                      description: "Deprecated: read next. Only version 0.4.0 of the operator writes this field."
+                      description: Deprecated, and without effect.
                     updated:
                       type: integer
                       format: int32
@@ -3833,7 +3833,7 @@ spec:
                   description: "After an adoption of PVCs: the UID of the first EtcdCluster that had this data."
                 revisionFromClock:
                   type: boolean
-                  description: True once the data was restored. After a rollback, version 0.4.0 of the operator then also takes the revision of a restore from the clock.
+                  description: Deprecated, and without effect.
                 integrity:
                   description: What the operator knows about the data of the members. Absent before the first comparison.
                   type: object

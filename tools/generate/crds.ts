@@ -8,6 +8,7 @@ import { etcdOperation } from '../../src/crd/schema/etcdoperation.ts';
 import { etcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
 import { etcdSnapshotSchedule } from '../../src/crd/schema/etcdsnapshotschedule.ts';
 import { etcdUser } from '../../src/crd/schema/etcduser.ts';
+import { retiredFields } from '../../src/crd/schema/retired.ts';
 import type { EtcdClusterStatus } from '../../src/crd/schema/status.ts';
 import { schemaFieldPaths, type OurPlural } from '../../src/crd/installed.ts';
 import {
@@ -70,7 +71,8 @@ export function generatedFiles(): Map<string, string> {
 function fieldList(schemas: Readonly<Record<OurPlural, TSchema>>): string {
   const lists = Object.entries(schemas).map(([plural, schema]) => {
     const plain: OpenApiSchema = JSON.parse(JSON.stringify(schema));
-    const lines = schemaFieldPaths(plain).map((field) => `    '${field}',\n`);
+    const needed = schemaFieldPaths(plain).filter((field) => !retiredFields.includes(field));
+    const lines = needed.map((field) => `    '${field}',\n`);
     return `  ${plural}: [\n${lines.join('')}  ],\n`;
   });
   return `${generatedHeader.replace('#', '//')}export const fields = {\n${lists.join('')}} as const;\n`;

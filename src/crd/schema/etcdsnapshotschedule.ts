@@ -71,7 +71,6 @@ const scheduleSpecSchema = object('Which cluster to save, when, and for how long
     'Take the first snapshot at once, also after a restore. With false, it waits for the schedule. Default: true.',
     { default: true },
   ),
-  // It has a default, because the previous release takes no snapshot without this field.
   startingDeadline: durationSchema(
     'How late a snapshot can start, such as 90s or 1h. After that, the operator waits for the next one. Default: 1w.',
     messages.startingDeadline,

@@ -38,7 +38,7 @@ export const messages = {
   memoryUnit:
     'memory in resources must be at least 1Mi, such as 512Mi. The unit m means a thousandth: 512m is half a byte',
   storageShrunk:
-    'storage.size cannot be lower than status.volumeSize. To shrink volumes, also set storage.updatePolicy to Replace. That needs operator 0.4.0, and does not work for data in memory',
+    'storage.size cannot be lower than status.volumeSize. To shrink volumes, also set storage.updatePolicy to Replace. That does not work for data in memory',
   storageClass:
     'storage.storageClassName can be changed only with storage.updatePolicy Replace: new members then replace all members. Set updatePolicy to Replace, or keep the class',
   storageMedium:

@@ -16,6 +16,7 @@ import { phases, type Phase } from './phases.ts';
 import { rebalanceStatusSchema } from './placement.ts';
 import { progressSchema } from './progress.ts';
 import { authStatusSchema, authSwitchSchema, tenantsStatusSchema } from './auth.ts';
+import { retiredDescription } from './retired.ts';
 import { revocationStatusSchema } from './revocation.ts';
 import {
   highestRaftIndexSchema,
@@ -76,10 +77,7 @@ const rolloutStatusSchema = object(
     next: Type.Optional(
       text('The next version on the way: etcd changes one minor version at a time.', { maxLength: 32 }),
     ),
-    // Remove it only when 0.4.0 is no longer the previous release: without it, 0.4.0 erases other fields of the status.
-    hop: Type.Optional(
-      text('Deprecated: read next. Only version 0.4.0 of the operator writes this field.', { maxLength: 32 }),
-    ),
+    hop: Type.Optional(text(retiredDescription, { maxLength: 32 })),
     updated: integer('Number of voters that have the current spec and the next version.'),
     member: Type.Optional(text('The member that restarts now.', { maxLength: 63 })),
     snapshot: Type.Optional(
@@ -281,11 +279,7 @@ export const clusterStatusSchema = object(
     highestRaftIndex: highestRaftIndexSchema,
     highestRevision: highestRevisionSchema,
     originalUID: Type.Optional(text('After an adoption of PVCs: the UID of the first EtcdCluster that had this data.')),
-    revisionFromClock: Type.Optional(
-      flag(
-        'True once the data was restored. After a rollback, version 0.4.0 of the operator then also takes the revision of a restore from the clock.',
-      ),
-    ),
+    revisionFromClock: Type.Optional(flag(retiredDescription)),
     integrity: Type.Optional(integrityStatusSchema),
     lastSnapshot: Type.Optional(lastSnapshotSchema),
     backup: Type.Optional(backupStatusSchema),

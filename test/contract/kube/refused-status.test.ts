@@ -26,7 +26,7 @@ let health = '';
 let log = '';
 
 /** Facts that only the status has. */
-const remembered = { highestRevision: 4711, highestRaftIndex: 815, originalUID: 'first', revisionFromClock: true };
+const remembered = { highestRevision: 4711, highestRaftIndex: 815, originalUID: 'first' };
 const externalURL = 'https://etcd.example.com:2379';
 const command = 'kubectl apply --server-side --force-conflicts -k manifests/crd';
 

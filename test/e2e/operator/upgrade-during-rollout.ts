@@ -22,7 +22,6 @@ const remembered = {
   highestRevision: 5_000_000,
   highestRaftIndex: 7_000_000,
   originalUID: '11111111-2222-3333-4444-555555555555',
-  revisionFromClock: true,
 };
 const grownSize = '1Gi';
 const size = 3;

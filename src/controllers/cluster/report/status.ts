@@ -1,5 +1,4 @@
 // The whole status of an EtcdCluster, from an observation and its plan. Pure.
-import { hasRestoredData } from '../../../crd/helpers/from-backup.ts';
 import type { EtcdClusterStatus, StepStatus } from '../../../crd/schema/etcdcluster.ts';
 import { failuresTolerated } from '../../../etcd/quorum.ts';
 import { compareVersionStrings } from '../../../etcd/upgrade-path.ts';
@@ -91,7 +90,6 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     originalUID: originalUIDOf(o),
     highestRaftIndex: highestSeen(o, 'raftIndex', o.cluster.status?.highestRaftIndex),
     highestRevision: highestSeen(o, 'headerRevision', o.cluster.status?.highestRevision),
-    revisionFromClock: revisionFromClockStatus(o),
     integrity: integrityStatus(o),
     quorumLoss: quorumLossStatusOf(o),
     lastSnapshot: lastSnapshotStatus(o),
@@ -102,10 +100,6 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     ...standbyStatusOverlay(o, plan),
   });
 }
-
-/** Set for good once the data is restored. After a rollback, 0.4.0 would otherwise jump to a lower revision. */
-const revisionFromClockStatus = ({ cluster }: Observed): true | undefined =>
-  cluster.status?.revisionFromClock === true || hasRestoredData(cluster) || undefined;
 
 /** `status.step`: the kind of the act's first step, the targets of all, and since when they are planned. */
 function plannedStepStatus(o: Observed, plan: Plan): StepStatus | undefined {

@@ -60,7 +60,6 @@ test('a cluster restores the newest state of its own folder, with all checks of 
   });
   await editSpec(env, { bootstrap: null });
   await untilSettled(env, operator);
-  expect((await statusOf(env))?.revisionFromClock).toBe(true);
 });
 
 test('IfPresent starts empty if the store has nothing, and an Event names the folder', async () => {
