@@ -30,7 +30,7 @@ test/unit/plugin/audit.test.ts:
   - an audit calls nothing safe that it cannot read, or knows only from an old status
   - a restore test counts only for what it has compared
 test/contract/crd/crd-previous-release.test.ts:
-  - the rollback guide lists each TLS mode that the previous release would turn off
+  - the rollback guide lists each cluster whose certificates the previous release would renew without end
 test/contract/stores/store-s3.test.ts:
   - a download never joins two objects
 test/contract/stores/store-shares.test.ts:

@@ -53,7 +53,6 @@ import { operatorReplicas } from './operator/replica-failover.ts';
 import { operatorDomain, operatorSettings } from './operator/changed-settings.ts';
 import { upgradeDuringRestore, upgradeWithAgents, upgradeWithOldAgents } from './operator/upgrade-with-agents.ts';
 import { upgradeDuringRollout } from './operator/upgrade-during-rollout.ts';
-import { upgradeWithOmittedTLS } from './operator/upgrade-omitted-tls.ts';
 import { orphaned } from './lifecycle/orphaned-members.ts';
 import { closedByDefault, closedWithPasswords } from './auth/closed-from-the-start.ts';
 import { firstSwitch } from './auth/first-switch.ts';
@@ -297,7 +296,6 @@ export const scenarios: readonly Scenario[] = [
   wrongClock,
   operatorBehindProxy,
   upgradeWithAgents,
-  upgradeWithOmittedTLS,
   upgradeWithOldAgents,
   upgradeDuringRestore,
   upgradeDuringRollout,

@@ -6,16 +6,17 @@
  * @builds kubernetes, etcd-3.6
  */
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { taskVariable, volumeFolder, type CheckStoreTask } from '../../../src/agent/protocol/task.ts';
+import { withDefaults } from '../../../src/crd/defaults.ts';
 import { fields } from '../../../src/crd/gen/fields.ts';
+import { certificateLifetimesOf } from '../../../src/crd/helpers/certificate-lifetimes.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
-import { linesToCommit, modesToCommit } from '../../support/documents/rollback.ts';
+import { completeLifetimes, listPartialLifetimes } from '../../support/documents/rollback.ts';
 import { openShell, type Shell } from '../../support/documents/shell.ts';
 import { extractFromRelease } from '../../support/e2e/earlier-release.ts';
 import { clustersPath, crdsPath, startCrdTestEnv, type CrdTestEnv } from '../../support/environments/crd.ts';
@@ -66,16 +67,12 @@ const unknownFieldsScript = `
   const outermost = added.filter((path) => !added.some((parent) => path.startsWith(parent + '.')));
   console.log(JSON.stringify(outermost.map((path) => path.slice('spec.'.length))));`;
 
-test('the rollback guide names each field and value of a spec that it does not know', async () => {
+test('it knows each field and value of a spec, so the rollback guide removes none', async () => {
   const ofSpecs = Object.entries(fields).map(([plural, all]) => [
     plural,
     all.filter((path) => path.startsWith('spec.')),
   ]);
-  const unknown = [await runInRelease(unknownFieldsScript, Object.fromEntries(ofSpecs))].flat().map(String);
-  const guide = await readFile('docs/upgrade.md', 'utf8');
-  const [, step = ''] = /Remove the fields that .* does not know([^]*?)^\*\*\d/m.exec(guide) ?? [];
-  expect(unknown).not.toEqual([]);
-  expect(unknown.filter((path) => !step.includes(`\`${path}\``))).toEqual([]);
+  expect(await runInRelease(unknownFieldsScript, Object.fromEntries(ofSpecs))).toEqual([]);
 });
 
 const hashScript = `
@@ -103,104 +100,51 @@ test('it computes the same Pod hashes from its objects', async () => {
   expect(await runInRelease(hashScript, [...stored, ...emptied])).toEqual(expected);
 }, 300_000);
 
-const endpoint = 'https://etcd-client.default.svc:2379';
-const withModes = (peerMode: string, clientMode: string, more = {}) => ({
-  endpoint,
-  tls: { peerMode, clientMode, ...more },
-});
-const peer = { mode: 'Require' };
-const client = { mode: 'Require' };
-const allow = { mode: 'Allow' };
+const lifetimesScript = `
+  import { certificateDurationMs, renewBeforeMs } from './src/controllers/certificates/assess.ts';
+  import { withDefaults } from './src/crd/defaults.ts';
+  const o = { cluster: { spec: withDefaults(JSON.parse(process.argv[1])) } };
+  console.log(JSON.stringify({ duration: certificateDurationMs(o), renewBefore: renewBeforeMs(o) }));`;
 
-test.each<[string, object | null | undefined, Record<string, unknown> | undefined, object | undefined]>([
-  ['a default cluster', undefined, withModes('Require', 'Require'), { peer, client }],
-  ['a cluster that no operator has seen', undefined, undefined, { peer, client }],
-  ['a `tls` that server-side apply has emptied', null, withModes('Require', 'Require'), { peer, client }],
-  ['a `tls` without modes', { minVersion: 'TLS1.3' }, withModes('Require', 'Allow'), { peer, client: allow }],
-  ['a spec with only the client mode', { client }, withModes('Require', 'Require'), { peer }],
-  ['a cluster with only client TLS', undefined, withModes('Disabled', 'Require'), { client }],
-  ['a cluster with only peer TLS', undefined, withModes('Require', 'Disabled'), { peer }],
-  [
-    'the revert of a change to http',
-    undefined,
-    withModes('Changing', 'Changing', { previousPeerMode: 'Require', previousClientMode: 'Require' }),
-    { peer, client },
-  ],
-  [
-    'the revert of a change to TLS',
-    undefined,
-    withModes('Changing', 'Changing', { previousPeerMode: 'Disabled', previousClientMode: 'Disabled' }),
-    undefined,
-  ],
-  [
-    'a change that the previous release has reported',
-    undefined,
-    withModes('Changing', 'Changing'),
-    { peer, client: allow },
-  ],
-  ['a cluster with http', undefined, { endpoint: 'http://etcd-client.default.svc:2379' }, undefined],
-  ['a spec with both modes', { peer: { mode: 'Disabled' }, client: allow }, withModes('Require', 'Require'), undefined],
-])('the rollback guide names the modes that it would turn off for %s', async (_, tls, status, expected) => {
+/** How long certificates of the stored cluster last, and when they are renewed, by each version. */
+async function lifetimes() {
+  const { spec } = (await env.api.get(`${clustersPath}/etcd`)).object;
+  const current = certificateLifetimesOf(withDefaults(Object(spec)).tls);
+  return { current, previous: await runInRelease(lifetimesScript, spec) };
+}
+
+test.each([
+  ['no `tls`', undefined],
+  ['a `tls` that server-side apply has emptied', null],
+  ['neither lifetime', { minVersion: 'TLS1.3' }],
+  ['both lifetimes', { duration: '7d', renewBefore: '1d' }],
+])('the rollback guide does not list a cluster with %s', async (_, tls) => {
   expect((await env.create({ tls })).message).toBe('');
-  expect((await env.patchStatus(status ?? {})).message).toBe('');
-  expect(await modesToCommit(shell)).toEqual({ 'default/etcd': expected });
-  expect((await env.patchSpec(expected === undefined ? {} : { tls: expected })).message).toBe('');
-  expect(await modesToCommit(shell)).toEqual({});
+  expect(await listPartialLifetimes(shell)).toEqual([]);
 });
 
-const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
-const backup = { destination };
-const saved = { namespace: 'default', name: 'etcd' };
-const restore = { source: 'Location', location: { destination, cluster: saved } };
-const chosen = {
-  token: 't',
-  version: '3.6.18',
-  size: 1,
-  members: ['etcd-bcdfg'],
-  storage: { medium: 'Disk', size: '8Gi' },
-};
-const started = { bootstrap: { ...chosen, startTime: '2026-01-01T00:00:00Z' } };
-const addPolicy = { bootstrap: { fromBackup: { policy: 'IfPresent' } } };
-const addTarget = { bootstrap: { restore: { target: 'Newest' } } };
-
-test.each<[string, object, Record<string, unknown>, Record<string, unknown> | undefined]>([
-  ['waits for its store', { backup }, { bootstrap: chosen }, addPolicy],
-  ['no operator has seen', { backup, tls: null }, {}, { tls: { peer, client }, ...addPolicy }],
-  ['has an emptied `bootstrap`', { backup, bootstrap: null }, {}, addPolicy],
-  ['has a key and no policy', { backup, bootstrap: { fromBackup: { decryptionSecret: 'key' } } }, {}, addPolicy],
-  ['has started', { backup }, started, undefined],
-  ['has adopted PVCs', { backup }, { clusterID: 'cafe' }, undefined],
-  ['has the policy Never', { backup, bootstrap: { fromBackup: { policy: 'Never' } } }, {}, undefined],
-  ['is in memory', { backup, storage: { medium: 'Memory' } }, {}, undefined],
-  ['restores a cluster without a target', { backup, bootstrap: { restore } }, { bootstrap: chosen }, addTarget],
-  ['has restored a cluster without a target', { bootstrap: { restore } }, started, undefined],
-  [
-    'restores a named snapshot',
-    { backup, bootstrap: { restore: { source: 'Snapshot', snapshotName: 'a' } } },
-    {},
-    undefined,
-  ],
-])('the rollback guide names the lines for a cluster that %s', async (_, spec, status, expected) => {
-  expect((await env.create({ tls: { peer, client }, ...spec })).message).toBe('');
-  expect((await env.patchStatus(status)).message).toBe('');
-  expect(await linesToCommit(shell)).toEqual({ 'default/etcd': expected });
-  expect((await env.patchSpec(expected ?? {})).message).toBe('');
-  expect(await linesToCommit(shell)).toEqual({});
+test('with the patch of the rollback guide, it renews certificates when this version does', async () => {
+  expect((await env.create({ tls: { duration: '30d' } })).message).toBe('');
+  const before = await lifetimes();
+  expect(before.previous).not.toEqual(before.current);
+  expect(await listPartialLifetimes(shell)).toEqual(['default/etcd has only duration: 30d']);
+  await completeLifetimes(shell);
+  expect(await listPartialLifetimes(shell)).toEqual([]);
+  expect(await lifetimes()).toEqual({ current: before.current, previous: before.current });
 });
 
-test('its agent neither restores nor reports an empty store when it is asked to check one', async () => {
-  const root = join(sources, 'pod');
-  await mkdir(join(root, volumeFolder, 'default/etcd'), { recursive: true });
-  await writeFile(join(root, volumeFolder, 'default/etcd/nightly.json'), '{}');
-  const before = await readdir(root, { recursive: true });
-  const task: CheckStoreTask = { kind: 'CheckStore', destination, cluster: saved };
-  async function answerOfAgentIn(cwd: string): Promise<unknown> {
-    const file = join(sources, 'answer.json');
-    const options = { cwd, env: { [taskVariable]: JSON.stringify(task) } };
-    await new Promise((resolve) => execFile(process.execPath, ['src/agent/main.ts', file, root], options, resolve));
-    return JSON.parse(await readFile(file, 'utf8'));
-  }
-  expect(await answerOfAgentIn(checkout)).toEqual({ ok: true, hasBackups: true });
-  expect(await answerOfAgentIn(sources)).toMatchObject({ ok: false });
-  expect(await readdir(root, { recursive: true })).toEqual(before);
-});
+test.each([
+  ['200d', { duration: '730d' }],
+  ['400d', { duration: '730d', renewBefore: '365d' }],
+])(
+  'the same holds for the values that the guide gives a cluster with only renewBefore %s',
+  async (renewBefore, tls) => {
+    expect((await env.create({ tls: { renewBefore } })).message).toBe('');
+    const before = await lifetimes();
+    expect(before.previous).not.toEqual(before.current);
+    expect(await listPartialLifetimes(shell)).toEqual([`default/etcd has only renewBefore: ${renewBefore}`]);
+    expect((await env.patchSpec({ tls })).message).toBe('');
+    expect(await listPartialLifetimes(shell)).toEqual([]);
+    expect(await lifetimes()).toEqual({ current: before.current, previous: before.current });
+  },
+);

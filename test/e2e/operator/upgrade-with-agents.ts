@@ -1,7 +1,10 @@
 // This version replaces the previous release while the agents of that release work: a recorder, a feeder, or the Pod of
 // a restore.
+import { readFile } from 'node:fs/promises';
 import { labels } from '../../../src/crd/labels.ts';
 import { imageReference } from '../../../tools/build/images.ts';
+import { setOldImage } from '../../support/documents/rollback.ts';
+import { openShell } from '../../support/documents/shell.ts';
 import { buildEarlierRelease } from '../../support/e2e/earlier-release.ts';
 import { applyCluster, getCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
@@ -24,12 +27,14 @@ import {
   expectNoRestarts,
   waitUntilObserved,
   replaceOperator,
+  replaceOperatorBy,
   restartFingerprints,
 } from '../../support/e2e/operator-upgrades.ts';
 import { operatorNamespace, operatorPodNames } from '../../support/e2e/operator.ts';
 import { createSecret } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createBackupClaim, expectAllWrites, volumeDestination } from '../../support/e2e/snapshots.ts';
+import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { startWriter, type Writer } from '../../support/e2e/writer.ts';
@@ -51,17 +56,17 @@ const common = {
 
 const clusters = ['etcd', 'old', standbyName];
 
-/** An upgrade, a rollback and a second upgrade. The rollback changes only the image, as docs/upgrade.md says. */
+/** An upgrade, a rollback and a second upgrade. The rollback changes only the image, with the command of the guide. */
 export const upgradeWithAgents: Scenario = {
   ...common,
   name: 'operator-upgrade-with-agents',
   level: 'extended',
   run: async (run) => {
     const { oldImage, newImage, changeImage, backup, migration } = await beginWithPreviousRelease(run);
-    await changeImage(oldImage, newImage);
-    await changeImage(newImage, oldImage);
+    await changeImage(oldImage, () => replaceOperator(run));
+    await changeImage(newImage, () => rollBack(run, oldImage));
     await backup.restoresAllWrites('rolled-back');
-    await changeImage(oldImage, newImage);
+    await changeImage(oldImage, () => replaceOperator(run));
     await Promise.all([backup.restores(), migration.switches()]);
   },
 };
@@ -121,10 +126,10 @@ async function beginWithPreviousRelease(run: ScenarioRun) {
   const oldImage = await installEarlierRelease(run);
   const [backup, migration] = await Promise.all([beginBackup(run), beginMigration(run)]);
   const starts = await restartFingerprints(run, clusters);
-  /** Runs another image with the CRDs and roles of this checkout, and expects that nothing is interrupted. */
-  const changeImage = async (from: string, image: string) => {
+  /** Replaces the image `from`, with the CRDs and roles of this checkout, and expects that nothing is interrupted. */
+  const changeImage = async (from: string, replace: () => Promise<void>) => {
     await expectAgents(run, from);
-    await replaceOperator(run, { image });
+    await replace();
     await waitUntilObserved(run, clusters);
     await until(`the operator to replace the agents with ${from}`, async () => {
       const left = await agentsWith(run, from);
@@ -136,9 +141,19 @@ async function beginWithPreviousRelease(run: ScenarioRun) {
   return { oldImage, newImage: await imageReference('operator'), changeImage, backup, migration };
 }
 
+async function rollBack(run: ScenarioRun, image: string): Promise<void> {
+  const { local, namespace } = run;
+  assertInvariant(local !== undefined, 'the nodes are not ours');
+  const kubeconfig = await readFile(run.kubeconfig, 'utf8');
+  await using shell = await openShell({ kubectl: local.kubectlPath, kubeconfig, namespace });
+  await replaceOperatorBy(run, () => setOldImage(shell, image));
+}
+
+/** The spec has no `tls`, so the cluster has mutual TLS, and each version applies its own defaults to it. */
 async function createWithBackup(run: ScenarioRun, size: number): Promise<void> {
+  const { tls: _, ...spec } = secureSpec;
   await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
-  await applyCluster(run, 'etcd', { ...secureSpec, size, backup: { destination: volumeDestination, history: {} } });
+  await applyCluster(run, 'etcd', { ...spec, size, backup: { destination: volumeDestination, history: {} } });
   await waitUntilSettled(run, 'etcd');
 }
 
@@ -184,10 +199,11 @@ async function restoresAllWrites(run: ScenarioRun, writer: Writer, name: string)
 
 /** Resolves to the checks for the time after the upgrade. */
 async function beginMigration(run: ScenarioRun) {
-  await applyCluster(run, 'old', { size: 1 });
+  await applyCluster(run, 'old', { size: 1, tls: plainHTTP });
   const endpoint = (await waitUntilSettled(run, 'old')).status?.endpoint ?? '';
   await applyCluster(run, standbyName, {
     size: 3,
+    tls: plainHTTP,
     standby: { endpoints: { urls: [endpoint] }, services: ['old-client'] },
   });
   const clients = await startClients(run, { endpoint, urls: await memberURLs(run, 'old'), client: {} });

@@ -1,6 +1,4 @@
 // The commands of the rollback in docs/upgrade.md. Tests take them from there, so a wrong command fails a test.
-import { parse } from 'yaml';
-import type { ClusterSpecInput } from '../e2e/etcdcluster.ts';
 import { blocksOf, commandsOf, type Command } from './commands.ts';
 import type { Shell } from './shell.ts';
 
@@ -10,16 +8,12 @@ function commandsOfBlockWith(words: string): readonly Command[] {
   return commandsOf(block);
 }
 
-/** Runs the first command of the rollback. Resolves to the spec that it prints for each `namespace/name`. */
-export async function linesToCommit(shell: Shell): Promise<Record<string, Partial<ClusterSpecInput>>> {
-  const output = await shell.run(commandsOfBlockWith('$addPeer'));
-  const parts = output.split(/^(?=# )/m).filter((part) => part !== '');
-  return Object.fromEntries(parts.map((part) => [part.slice('# '.length, part.indexOf('\n')), parse(part).spec]));
-}
+/** Resolves to the lines for the clusters that set only one of the two lifetimes of certificates. */
+export const listPartialLifetimes = async (shell: Shell): Promise<readonly string[]> =>
+  (await shell.run(commandsOfBlockWith('$tls.renewBefore'))).split('\n').filter((line) => line !== '');
 
-/** The `tls` of these specs. */
-export const modesToCommit = async (shell: Shell): Promise<Record<string, ClusterSpecInput['tls']>> =>
-  Object.fromEntries(Object.entries(await linesToCommit(shell)).map(([name, { tls }]) => [name, tls]));
+/** Patches the cluster `etcd` with the values of the guide's example. */
+export const completeLifetimes = (shell: Shell): Promise<string> => shell.run(commandsOfBlockWith('"renewBefore"'));
 
 export const setOldImage = (shell: Shell, image: string): Promise<string> =>
   shell.run(commandsOfBlockWith('set image').map((each) => ({ ...each, text: each.text.replace('IMAGE', image) })));

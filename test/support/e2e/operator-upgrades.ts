@@ -52,7 +52,7 @@ export async function waitUntilObserved(run: ScenarioRun, clusters: readonly str
 export type Fingerprints = ReadonlyMap<string, string>;
 
 /** The names of the fingerprints that changed or vanished between two readings, joined by commas. */
-export const changedNames = (before: Fingerprints, after: Fingerprints): string =>
+const changedNames = (before: Fingerprints, after: Fingerprints): string =>
   [...before.keys()].filter((name) => after.get(name) !== before.get(name)).join(', ');
 
 /** A value for each member that changes when its Pod is recreated or a container restarts. */
