@@ -1,6 +1,6 @@
 // A spec as the operator reads it: with the defaults of the schema, with quantities as text, and in the spelling that
-// members get. Pure. The API server sets the same defaults. They lack in a dump of the previous release, and under
-// its CRD, on which an operator starts that is not allowed to read CRDs.
+// members get. Pure. The API server sets the same defaults. Newer ones lack in a dump of an earlier release,
+// and under its CRD, on which an operator starts that is not allowed to read CRDs.
 import { stripVersionPrefix } from '../etcd/versions.ts';
 import { toGoDuration } from '../values/duration.ts';
 import { isRecord } from '../values/deep-equal.ts';

@@ -50,11 +50,11 @@ export function planTurns(options: BenchOptions): readonly Turn[] {
 
 async function measureTurn(
   run: ReleaseRun,
-  { side, rows }: Turn,
+  { rows }: Turn,
   { rollouts = 4, idle = defaultIdleMinutes }: BenchOptions,
 ): Promise<void> {
   if (rows.includes('reads')) await measureReads(run);
-  if (rows.includes('create-tls')) await measureCreationWithTLS(run, side);
+  if (rows.includes('create-tls')) await measureCreationWithTLS(run);
   if (rows.every((row) => row === 'reads' || row === 'create-tls')) return;
   const creation = await measureNewCluster(run);
   if (rows.includes('idle')) {

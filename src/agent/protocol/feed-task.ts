@@ -235,7 +235,7 @@ export interface SourceState extends SourcePosition {
    * `findings`.
    */
   readonly missingNames?: readonly string[];
-  /** Which other clients the https port of the source lets in. Comes with `findings`. Absent in 0.4.0. */
+  /** Which other clients the https port of the source lets in. Comes with `findings`. */
   readonly alsoAccepts?: readonly UnverifiedClient[];
 }
 

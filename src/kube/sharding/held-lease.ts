@@ -157,8 +157,7 @@ export class HeldLease {
   }
 
   /**
-   * The previous holder's handover state, if it is recent. Each renewal voids it, also a renewal by an older version
-   * of the operator.
+   * The previous holder's handover state, if it is recent. Each renewal voids it.
    */
   #handoverStateOf(lease: Lease | undefined, taken: Lease): string | undefined {
     if (lease === undefined) return undefined;

@@ -22,7 +22,7 @@ export function observationAnnotations(ages: ObservationAges, renewTime: string)
   return { [annotation]: ages.size === 0 ? null : `${renewTime} ${JSON.stringify(Object.fromEntries(seconds))}` };
 }
 
-/** The ages at the last renewal. Empty after a renewal that did not write them, as by an older operator. */
+/** The ages at the last renewal. Empty after a renewal that did not write them. */
 export function observationAgesOf({ metadata, spec }: Lease): ObservationAges {
   const [time, json = ''] = metadata?.annotations?.[annotation]?.split(/ (.*)/s) ?? [];
   const seconds = time === spec?.renewTime ? tryParseJSON(json) : undefined;

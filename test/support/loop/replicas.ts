@@ -151,9 +151,6 @@ export class Replica {
     this.shards = new version.OwnedShards(own);
     this.shards.listen({ opened: (_, state) => Object.keys(state).length > 0 && this.inherited.push(state) });
     this.shards.listen({ opened: () => installation.checkOverlap() });
-    const handoverState = () => JSON.stringify(this.handoverState);
-    // The previous release calls this option `note`.
-    const handoverOptions = { handoverState, note: handoverState };
     this.#membership = version.joinSharding({
       ...leaseAt,
       kube: this.#withLatency(),
@@ -163,7 +160,7 @@ export class Replica {
       isAble: () => this.isAble,
       isCatchingUp: () => this.isCatchingUp(),
       clustersIn: (share) => clusters.get(share) ?? 0,
-      ...handoverOptions,
+      handoverState: () => JSON.stringify(this.handoverState),
       onLeading: (leads) => (this.leads = leads),
       onError: (error) => this.errors.push(error),
       random: () => 0.5,

@@ -1,19 +1,16 @@
-// The row `create-tls`: a cluster with mutual TLS. This checkout gets it by default, and the previous release by its
-// spec.
+// The row `create-tls`: a cluster with the default mutual TLS.
 import { applyCluster, deleteCluster, waitUntilSettled } from '../../../test/support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../../test/support/e2e/failures.ts';
-import { requireTLS } from '../../../test/support/tenants/scenario.ts';
-import type { Side } from '../options.ts';
 import type { ReleaseRun } from './table.ts';
 
 const name = 'secure';
 
 /** Times the creation by the status, and then deletes the cluster, so that it costs the other rows nothing. */
-export async function measureCreationWithTLS(trial: ReleaseRun, side: Side): Promise<void> {
+export async function measureCreationWithTLS(trial: ReleaseRun): Promise<void> {
   const run = { ...trial, defaultTLS: undefined };
   const storage = { retention: { whenDeleted: 'Delete' } } as const;
   const startedAt = performance.now();
-  await applyCluster(run, name, { size: 3, storage, ...(side === 'previous' && { tls: requireTLS }) });
+  await applyCluster(run, name, { size: 3, storage });
   const { status } = await waitUntilSettled(run, name);
   const seconds = (performance.now() - startedAt) / 1000;
   const modes = `${status?.tls?.clientMode} ${status?.tls?.peerMode}`;

@@ -204,7 +204,7 @@ describe('the Lease', () => {
   });
 });
 
-test('the handover state has the name in the Lease that replicas of 0.4.0 read', () => {
+test('the handover state has the name in the Lease that replicas of the previous release read', () => {
   const handoverState = { 'prod/shop': { down: 1 } };
   const written = shardTableAnnotations({ leader: 'a', owners: among('a'), handoverState });
   expect(JSON.parse(written['etcdoperator.dev/shares'] ?? '').notes).toEqual(handoverState);

@@ -7,7 +7,7 @@ import { labels } from '../../../../../../src/crd/labels.ts';
 import type { Restore } from '../../../../../../src/crd/schema/restore.ts';
 import { claimKind, podKind } from '../../../../../../src/kube/objects.ts';
 import { foundSnapshot, fromSnapshot } from '../../../../../support/builders/from-snapshot.ts';
-import { agentExitStatus, fetchTaskOf, isRestorePod } from '../../../../../support/fakes/restore.ts';
+import { fetchTaskOf, isRestorePod } from '../../../../../support/fakes/restore.ts';
 import { startDrivenCluster } from '../../../../../support/loop/driven-cluster.ts';
 import { captureInterruptions } from '../../../../../support/loop/interruptions.ts';
 import { editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';
@@ -31,11 +31,6 @@ async function hasLaterWrite(env: TestEnv): Promise<boolean> {
   const [first] = (await statusOf(env))?.members ?? [];
   const { log } = await env.kubelet.diskOf(first?.name ?? '');
   return log.some((entry) => entry.type === 'write' && entry.key === 'later');
-}
-
-async function retryInAnotherPod(env: TestEnv): Promise<void> {
-  env.others.remove(podKind, { ...at, name: (await restorePodOf(env))?.metadata?.name ?? '' });
-  env.kubelet.brokenRestore = undefined;
 }
 
 /** The restore in a command that creates an EtcdOperation. */
@@ -103,26 +98,11 @@ describe('a new cluster', () => {
     expect(await hasLaterWrite(env)).toBe(false);
   });
 
-  test('gives its agent a task that an agent of 0.4.0 refuses', async () => {
+  test('gives its agent a task that looks for later writes', async () => {
     const env = await begin(omitted);
     await reconcileUntil(env, new TestOperator(env), async () => (await restorePodOf(env)) !== undefined);
     const { cluster, manifest, newestStateOf } = fetchTaskOf((await restorePodOf(env)) ?? {});
     expect({ cluster, manifest, newestStateOf }).toEqual({ newestStateOf: omitted.location?.cluster });
-  });
-
-  test('keeps the snapshot as its target if 0.4.0 has begun the restore, also in a later Pod', async () => {
-    const env = await begin(omitted);
-    const operator = new TestOperator(env);
-    await failFetching(env, operator, 'StoreUnreachable');
-    const { uid } = (await restorePodOf(env))?.metadata ?? {};
-    const asOfEarlierRelease: object = { status: { bootstrap: { laterWrites: null } } };
-    await env.others.patch(etcdClusters, at, asOfEarlierRelease, 'status');
-    await operator.pass();
-    expect((await restorePodOf(env))?.metadata).toMatchObject({ uid });
-    expect((await restorePodOf(env))?.metadata?.deletionTimestamp).toBeUndefined();
-    await retryInAnotherPod(env);
-    await untilSettled(env, operator);
-    expect(await hasLaterWrite(env)).toBe(false);
   });
 
   test.each([
@@ -189,22 +169,5 @@ describe('in place', () => {
     const c = await startDrivenCluster({ size: 1 });
     await c.replaceData({ type: 'Restore', restore: omitted });
     expect(await c.resultOf('replace')).toMatchObject({ result: 'Succeeded' });
-  });
-
-  test('an operation that 0.4.0 has begun finishes with the snapshot', async () => {
-    const c = await startDrivenCluster({ size: 1 });
-    c.env.kubelet.laterWrites = laterWrites;
-    c.env.kubelet.brokenRestore = agentExitStatus(
-      'fetch',
-      { ok: false, reason: 'StoreRefused', message: 'No.' },
-      'Failed',
-    );
-    await createOperation(c.env, 'back', { type: 'Restore', clusterID: c.clusterID, restore: omitted });
-    await c.until(({ plan }) => plan?.reason === 'StoreRefused');
-    const asOfEarlierRelease: object = { status: { restore: { bootstrap: { laterWrites: null } } } };
-    await c.env.others.patch(etcdClusters, at, asOfEarlierRelease, 'status');
-    await retryInAnotherPod(c.env);
-    expect(await c.resultOf('back')).toMatchObject({ result: 'Succeeded' });
-    expect(await hasLaterWrite(c.env)).toBe(false);
   });
 });

@@ -142,7 +142,7 @@ describe('a store with backups', () => {
     expect([spec?.volumes ?? [], spec?.initContainers ?? [], spec?.containers.length]).toEqual([[], [], 1]);
   });
 
-  test('also stops members that were created without the check, as by 0.4.0', async () => {
+  test('also stops members that were created without the check', async () => {
     const { env, operator } = await begin(withBackups, { bootstrap: { fromBackup: { policy: 'Never' } } });
     await reconcileUntil(env, operator, async () => (await listAll(env, claimKind)).length === 3);
     await editSpec(env, { bootstrap: null });
