@@ -87,6 +87,8 @@ async function upgradeOnUnreadCRDs(run: ScenarioRun): Promise<void> {
   await installEarlier(run, { recreate: false, crds: false }, `--set=watchNamespaces={${run.namespace}}`);
   const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
   const old = await operatorPodNames(run);
+  // The CRDs of the previous release can refuse the first status, and an unready replica would stop Helm's rollout.
+  await applyCRDs(run);
   await helmUpgrade(run);
   await newOperatorLeads(run, old);
   await waitUntilObserved(run, ['etcd']);
