@@ -108,6 +108,11 @@ const withoutHint = (pattern: unknown): unknown =>
 
 const [storedPasses = ''] = unlessStored({ rule: 'RULE', message: '' }).rule.split('RULE');
 
+/** The start of a rule about one field below its place, which accepts the stored value of that field. */
+const storedFieldPasses = /^\[self\.(\S+)\]\.all\(n, \(oldSelf\.hasValue\(\) && oldSelf\.value\(\)\.\1 == n\) \|\| /;
+
+const acceptsStoredValue = (rule: string): boolean => rule.startsWith(storedPasses) || storedFieldPasses.test(rule);
+
 /** Whether a rule is the old one, possibly with more alternatives at its end, or at the end of its only `all`. */
 function addsAlternatives(old: string, rule: string): boolean {
   const isOneLoop = old.startsWith('self.all(') && old.endsWith(')') && !/ (&&|\|\|) /.test(old);
@@ -139,7 +144,5 @@ const compatibleChanges: Readonly<Record<string, CompatibilityCheck>> = {
   minLength: isNotHigher,
   // A changed rule counts as stricter, unless it only has more alternatives at its end.
   rules: (before, now) =>
-    listOf(now).every(
-      (rule) => rule.startsWith(storedPasses) || listOf(before).some((old) => addsAlternatives(old, rule)),
-    ),
+    listOf(now).every((rule) => acceptsStoredValue(rule) || listOf(before).some((old) => addsAlternatives(old, rule))),
 };

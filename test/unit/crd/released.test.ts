@@ -43,6 +43,12 @@ test('a new rule that accepts the stored value is no break', () => {
   expect(changed({}, { rules: [unlessStored({ rule: 'self > 0', message: '' }).rule] })).toEqual([]);
 });
 
+test('that also holds for the stored value of one field, if the rule is about that field', () => {
+  const about = (field: string) => `[self.${field}].all(n, (oldSelf.hasValue() && oldSelf.value().b == n) || n > 0)`;
+  expect(changed({}, { rules: [about('b')] })).toEqual([]);
+  expect(changed({}, { rules: [about('c')] })).toEqual(['a: rules']);
+});
+
 test('a further alternative is no break, and neither is a rule about a new field', () => {
   expect(changed({ rules: ['self > 0'] }, { rules: ['self > 0 || self == -1'] })).toEqual([]);
   expect(changed({ rules: ['self.all(k, k > 0)'] }, { rules: ['self.all(k, k > 0 || k == -1)'] })).toEqual([]);

@@ -7,9 +7,12 @@ import { releasedPath, releasedText } from '../../support/released.ts';
 
 const reasons = readdirSync(releasedPath('dumps')).map((file) => file.replace('.json.zst', ''));
 
+/** A new cluster now records its first members before it waits: its certificates can depend on that record. */
+const planNow = (reason: string): string => (reason === 'WaitingForCertificates' ? 'Bootstrapping' : reason);
+
 test.each(reasons)('a dump with the plan %s', (reason) => {
   const text = explain(readDump(releasedText(`dumps/${reason}.json.zst`)));
-  expect(/^Plan\n +\w+ (\w+)$/m.exec(text)?.[1]).toBe(reason);
+  expect(/^Plan\n +\w+ (\w+)$/m.exec(text)?.[1]).toBe(planNow(reason));
   expect(text).not.toContain('FAULT');
 });
 
