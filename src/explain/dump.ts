@@ -2,6 +2,7 @@
 // Pure.
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
+import { grantsKey, readGrants } from '../crd/helpers/grants.ts';
 import { errorMessage } from '../errors.ts';
 import { printable } from '../values/printable.ts';
 import { isRecord } from '../values/deep-equal.ts';
@@ -50,7 +51,15 @@ export function readDump(text: string): Dump {
   const wrong = firstFieldProblem(found['observed']);
   if (wrong !== undefined) throw new DumpError(`is a damaged dump: ${wrong}. ${saveDumpAdvice}`);
   if (!isDump(found)) throw new DumpError(`is a dump without the operator's version and the time. ${saveDumpAdvice}`);
-  return withSpecDefaults(found);
+  return withCurrentGrants(withSpecDefaults(found));
+}
+
+/** A dump has the grants in the form in which its operator has stored them. */
+function withCurrentGrants(dump: Dump): Dump {
+  const { grants } = dump.observed;
+  if (grants?.notes === undefined) return dump;
+  const notes = { ...grants.notes, ...readGrants({ data: { [grantsKey]: JSON.stringify(grants.notes) } }) };
+  return { ...dump, observed: { ...dump.observed, grants: { ...grants, notes } } };
 }
 
 /** Adds the defaults of fields that the operator which wrote the dump did not know. */
