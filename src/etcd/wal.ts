@@ -5,6 +5,9 @@
 
 const MiB = 1024 * 1024;
 
+/** A mean fsync above this is slow. etcd's FAQ asks for a 99th percentile below 10 ms. */
+export const slowFsyncMs = 50;
+
 /** The size at which etcd begins the next WAL file, which it has allocated in advance. */
 export const walFileBytes = 64_000_000;
 

@@ -12,6 +12,7 @@ import { quoteIfUnusual } from '../values/sentence.ts';
 import { isOverdue, type NamespaceHeartbeat, type OperatorHeartbeat } from './freshness.ts';
 import { CliError, KubectlError, nameArgument, type Kubectl } from './kubectl.ts';
 import { tryListObjects, type ListScope } from './list.ts';
+import { withPortForward } from './port-forward.ts';
 import { formatAge } from './text.ts';
 
 /** Fetches the operator's debug page for this cluster, `namespace/name`, through a port-forward. */
@@ -22,20 +23,17 @@ export async function fetchDebugPage(
   detail: Detail = 'all',
 ): Promise<string> {
   const { namespace, pod } = await findOwningReplica(kubectl, namespaceOfKey(cluster));
-  for await (const line of kubectl.lines(['port-forward', `--namespace=${namespace}`, `pod/${pod}`, `:${debugPort}`])) {
-    const [address] = /127\.0\.0\.1:\d+/.exec(line) ?? [];
-    if (address === undefined) continue;
+  return withPortForward(kubectl, { namespace, pod, port: debugPort }, async (port) => {
     // Whoever can write the Lease chooses the Pod. A redirect would let that Pod send requests from the user's machine.
     const query = `${detail === 'brief' ? 'brief&' : ''}cluster=${cluster}`;
-    const answer = await fetch(`http://${address}${page}?${query}`, { redirect: 'manual' });
+    const answer = await fetch(`http://127.0.0.1:${String(port)}${page}?${query}`, { redirect: 'manual' });
     const text = await answer.text();
     if (answer.ok) return text;
     throw new CliError(text.trim());
-  }
-  throw new CliError(`kubectl forwards no port to the operator, which is the Pod ${pod} in ${namespace}.`);
+  });
 }
 
-const debugPort = '8082';
+const debugPort = 8082;
 
 /** Finds the Pod of the operator replica that reconciles this namespace, by its Leases. */
 export async function findOwningReplica(kubectl: Kubectl, namespace: string) {

@@ -3,17 +3,15 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { etcdOperations } from '../../crd/kinds.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
-import { readDump } from '../../explain/dump.ts';
-import { latencyReportOf, type LatencyReport } from '../../explain/latency.ts';
-import { clusterDisplayKey, type Invocation, type Command } from '../command.ts';
+import type { Invocation, Command } from '../command.ts';
 import { operatorAbsentMessage } from '../freshness.ts';
 import { CliError, KubectlError } from '../kubectl.ts';
 import { tryListObjects } from '../list.ts';
-import { fetchDebugPage } from '../operator.ts';
 import { allNamespacesOption, readClusters, scopeOf, showClusters } from '../read-clusters.ts';
 import { statusScreen } from '../status-screen.ts';
-import { latencyScreen } from '../status/latency.ts';
+import { latencyScreen } from '../status/latency-screen.ts';
 import { overviewScreen } from '../status/overview.ts';
+import { readLatency } from '../status/read-latency.ts';
 import { statusSummaryOf } from '../status/summary.ts';
 import { clearScreen, paint } from '../terminal.ts';
 
@@ -30,7 +28,7 @@ export const statusCommand: Command = {
   argCount: [0, 1],
   options: {
     watch: { type: 'boolean', short: 'w', does: 'follow the changes' },
-    latency: { type: 'boolean', does: 'also ask the operator for the latency and the lag of each member' },
+    latency: { type: 'boolean', does: 'also measure the requests, the disk and the CPU of each member, for 5 s' },
     ...allNamespacesOption,
   },
   async run(call) {
@@ -51,10 +49,10 @@ async function showStatus(call: Invocation, prefix: string): Promise<void> {
     return showClusters(call, clusters.map(statusSummaryOf), () => prefix + overviewScreen(clusters, terminal));
   const { cluster, ...context } = only;
   const openOperations = operatorAbsentMessage(context) === undefined ? [] : await openOperationsOf(call, cluster);
-  const latency = call.options['latency'] === true ? await readLatency(call, cluster) : undefined;
+  const latency = call.options['latency'] === true ? await readLatency(call.kubectl, cluster) : undefined;
   return showClusters(call, [{ ...statusSummaryOf(only), latency }], () => {
     const screen = statusScreen(cluster, { ...context, ...terminal, openOperations });
-    return `${prefix}${screen}${latency === undefined ? '' : `\n${latencyScreen(latency, Date.now())}`}`;
+    return `${prefix}${screen}${latency === undefined ? '' : `\n${latencyScreen(latency, terminal)}`}`;
   });
 }
 
@@ -63,9 +61,6 @@ async function openOperationsOf({ kubectl }: Invocation, cluster: EtcdCluster): 
   const all = (await tryListObjects(kubectl, etcdOperations, {})) ?? [];
   return all.filter(({ spec, status }) => spec.clusterName === cluster.metadata?.name && status?.result === undefined);
 }
-
-const readLatency = async ({ kubectl }: Invocation, cluster: EtcdCluster): Promise<LatencyReport> =>
-  latencyReportOf(readDump(await fetchDebugPage(kubectl, '/observed', clusterDisplayKey(cluster))).observed);
 
 const watchIntervalMs = 2_000;
 

@@ -1,47 +1,92 @@
-// The table of `status --latency`, and the likely cause of late calls. Pure.
-import type { CallResult, LatencyReport } from '../../explain/latency.ts';
-import { printableLines } from '../../values/printable.ts';
-import { formatShortList } from '../../values/sentence.ts';
-import { formatTable } from '../../values/table.ts';
-import { parseTimeMs } from '../../values/time.ts';
-import { formatAge } from '../text.ts';
+// What the clients of a member got between two reads of its metrics. Pure.
+// Only etcd 3.7 times whole requests by default, and earlier versions with `metrics: Extensive`. All versions count the
+// requests that took over 100 ms to read or apply.
+import { metricSamples, metricValue, type MetricSample, type MetricsPage } from '../../values/prometheus.ts';
 
-export function latencyScreen(report: LatencyReport, now: number): string {
-  const { time, thresholdMs, members } = report;
-  const rows = members.map(({ name, statusCall, linearizableRead, fsyncMs, lagEntries }) => [
-    name,
-    formatCall(statusCall, thresholdMs),
-    linearizableRead === undefined ? '-' : formatCall(linearizableRead, thresholdMs),
-    fsyncMs === undefined ? '-' : `${String(fsyncMs)}ms`,
-    lagEntries === undefined ? '-' : `${String(lagEntries)} entries`,
-  ]);
-  return printableLines([
-    ...formatTable([['MEMBER', 'STATUS CALL', 'LINEARIZABLE READ', 'FSYNC', 'LAG'], ...rows]),
-    likelyCauseOf(report),
-    `The operator measured this ${formatAge(now - parseTimeMs(time))} ago. It reads FSYNC once calls stay late.`,
-  ]);
+export interface Scrape {
+  /** Milliseconds on a monotonic clock. */
+  readonly at: number;
+  readonly page: MetricsPage;
 }
 
-/** The most specific evidence counts first. */
-function likelyCauseOf({ members, thresholdMs, slowFsyncMs }: LatencyReport): string {
-  const isLate = (call: CallResult | undefined): boolean =>
-    call !== undefined && (!call.ok || (call.ms ?? 0) >= thresholdMs);
-  const namesOf = (some: typeof members): string => formatShortList(some.map(({ name }) => name));
-  const slowDisks = members.filter(({ fsyncMs = 0 }) => fsyncMs >= slowFsyncMs);
-  const lateAlone = members.filter(({ statusCall }) => isLate(statusCall));
-  const lateReads = members.filter(({ linearizableRead }) => isLate(linearizableRead));
-  if (members.length === 0) return 'No member has a Pod.';
-  if (slowDisks.length > 0) return `Likely cause: the disk of ${namesOf(slowDisks)}.`;
-  if (lateAlone.length === members.length)
-    return 'Likely cause: the nodes or the operator lack CPU, or the network is slow. Each member is late by itself.';
-  if (lateAlone.length > 0) return `Likely cause: the CPU or the network of ${namesOf(lateAlone)}.`;
-  if (lateReads.length === members.length) return 'Likely cause: the leader, or the network between the members.';
-  return lateReads.length > 0
-    ? `Likely cause: the disk of ${namesOf(lateReads)}, or the connection to the leader.`
-    : 'No read was late. A slow disk can still delay writes: `kubectl etcdc check` measures them.';
+export interface Measurement {
+  /** Reads and writes of keys. */
+  readonly requestsPerSecond: number;
+  readonly slowRequests: number;
+  readonly slowRequestsSinceStart: number;
+  /** The upper bound of the bucket with the 99th percentile. Absent if etcd has timed no such request. */
+  readonly readP99Ms: number | undefined;
+  /** With transactions. */
+  readonly writeP99Ms: number | undefined;
+  readonly meanFsyncMs: number | undefined;
+  readonly sentBytesPerSecond: number;
+  readonly cpuMillicores: number;
+  /** Committed entries that the member has not applied. */
+  readonly lagEntries: number;
+  readonly hasLeader: boolean;
 }
 
-function formatCall({ ok, ms }: CallResult, thresholdMs: number): string {
-  if (ms === undefined) return ok ? `<${String(thresholdMs)}ms` : 'failed';
-  return `${ok ? '' : 'failed after '}${String(ms)}ms`;
+export interface MemberLatency {
+  readonly name: string;
+  /** Absent if its metrics could not be read, or if it has restarted between the reads. */
+  readonly measurement: Measurement | undefined;
+  readonly cpuLimitMillicores: number | undefined;
+  /** The share of its CPU periods in which the limit stopped it, since its start. Absent without a limit or access. */
+  readonly throttledShare: number | undefined;
+}
+
+export interface LatencyReport {
+  readonly seconds: number;
+  readonly members: readonly MemberLatency[];
+}
+
+type LabelFilter = (labels: MetricSample['labels']) => boolean;
+
+const totalOf = ({ page }: Scrape, name: string, filter: LabelFilter = () => true): number =>
+  metricSamples(page, name).reduce((sum, { labels, value }) => sum + (filter(labels) ? value : 0), 0);
+
+/** Undefined if the member has restarted, which resets its counters. */
+export function measure(before: Scrape, after: Scrape): Measurement | undefined {
+  const increase = (name: string, filter?: LabelFilter) => totalOf(after, name, filter) - totalOf(before, name, filter);
+  if (increase('process_start_time_seconds') !== 0) return undefined;
+  const seconds = (after.at - before.at) / 1000;
+  const fsyncs = increase('etcd_disk_wal_fsync_duration_seconds_count');
+  const applied = totalOf(after, 'etcd_server_proposals_applied_total');
+  const p99Of = (types: readonly string[]): number | undefined =>
+    p99Ms(before, after, 'grpc_server_handling_seconds_bucket', (l) => types.includes(l['grpc_method'] ?? '')) ??
+    p99Ms(before, after, 'etcd_server_request_duration_seconds_bucket', (l) => types.includes(l['type'] ?? ''));
+  return {
+    requestsPerSecond: increase('grpc_server_handled_total', (l) => l['grpc_service'] === 'etcdserverpb.KV') / seconds,
+    slowRequests: increase('etcd_server_slow_apply_total'),
+    slowRequestsSinceStart: totalOf(after, 'etcd_server_slow_apply_total'),
+    readP99Ms: p99Of(['Range', 'ReadonlyTxn']),
+    writeP99Ms: p99Of(['Put', 'DeleteRange', 'Txn']),
+    meanFsyncMs: fsyncs > 0 ? (1000 * increase('etcd_disk_wal_fsync_duration_seconds_sum')) / fsyncs : undefined,
+    sentBytesPerSecond: increase('etcd_network_client_grpc_sent_bytes_total') / seconds,
+    cpuMillicores: (1000 * increase('process_cpu_seconds_total')) / seconds,
+    lagEntries: Math.max(0, totalOf(after, 'etcd_server_proposals_committed_total') - applied),
+    hasLeader: metricValue(after.page, 'etcd_server_has_leader') === 1,
+  };
+}
+
+/** Beyond the last bucket, this is the bound of that bucket. */
+function p99Ms(before: Scrape, after: Scrape, name: string, filter: LabelFilter): number | undefined {
+  const counts = new Map<number, number>();
+  for (const [{ page }, sign] of [[after, 1] as const, [before, -1] as const])
+    for (const { labels, value } of metricSamples(page, name).filter((sample) => filter(sample.labels))) {
+      const bound = labels['le'] === '+Inf' ? Infinity : Number(labels['le']);
+      counts.set(bound, (counts.get(bound) ?? 0) + sign * value);
+    }
+  const all = counts.get(Infinity) ?? 0;
+  if (all === 0) return undefined;
+  const bounds = [...counts.keys()].filter(Number.isFinite).toSorted((a, b) => a - b);
+  return 1000 * (bounds.find((bound) => (counts.get(bound) ?? 0) >= 0.99 * all) ?? bounds.at(-1) ?? 0);
+}
+
+/** `page`: from cAdvisor. It can still have an earlier container of the Pod, so the ID of the current one decides. */
+export function throttledShareOf(page: MetricsPage, containerID: string): number | undefined {
+  const id = containerID.replace(/^.*\/\//, '');
+  const valueOf = (name: string) => metricSamples(page, name).find(({ labels }) => labels['id']?.includes(id))?.value;
+  const periods = id === '' ? undefined : valueOf('container_cpu_cfs_periods_total');
+  return periods ? (valueOf('container_cpu_cfs_throttled_periods_total') ?? 0) / periods : undefined;
 }

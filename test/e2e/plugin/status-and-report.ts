@@ -49,7 +49,7 @@ async function usePlugin(run: ScenarioRun, install: (folder: string) => Promise<
   await waitUntilSettled(run, 'etcd');
 
   says(await etcdc('status', 'etcd'), 'WORKS, can lose 1 more member', 'Nothing to do.');
-  says(await etcdc('status', 'etcd', '--latency'), 'LINEARIZABLE READ', 'entries');
+  says(await etcdc('status', 'etcd', '--latency'), 'WRITE P99', 'm, no limit');
   await until('the Lease to say when the cluster was observed', async () => {
     const seen = await etcdc('status', 'etcd');
     return seen.includes('observed within the last') ? { is: true } : { seen };

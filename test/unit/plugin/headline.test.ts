@@ -1,11 +1,8 @@
 // The first line of `status` says what clients get, and the screen says no more than the operator knows.
 import { expect, test } from '@jest/globals';
-import { leaderOf, raftIndexOf } from '../../../src/controllers/cluster/assess/members.ts';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
-import { latencyReportOf } from '../../../src/explain/latency.ts';
 import { serviceKind } from '../../../src/kube/objects.ts';
 import { statusScreen } from '../../../src/plugin/status-screen.ts';
-import { latencyScreen } from '../../../src/plugin/status/latency.ts';
 import { workingOperator } from '../../support/builders/heartbeats.ts';
 import { untilSettled } from '../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../support/loop/loop.ts';
@@ -71,38 +68,3 @@ test('a new cluster has time for its first backup', async () => {
   expect(screenAt('NoSnapshot', 600_000)).toContain('NoSnapshot');
   expect(screenAt('StoreRefused', 4_000)).toContain('StoreRefused');
 });
-
-test('the latency is that of the last observation', async () => {
-  const { operator } = await settled();
-  const o = operator.memory.observed('prod/shop');
-  if (o === undefined) throw new Error('the cluster was not observed');
-  const follower = o.members.find((m) => m !== leaderOf(o));
-  const late = { latency: { statusMs: 12, readMs: 640 }, raftAppliedIndex: (raftIndexOf(o) ?? 0) - 2 };
-  const members = o.members.map((m) => (m === follower ? { ...m, answer: { ...m.answer, ...late } } : m));
-  const screen = latencyScreen(latencyReportOf({ ...o, members }), o.now);
-  expect(screen).toMatch(new RegExp(`${follower?.name ?? ''} +12ms +640ms +- +2 entries`));
-  expect(screen.match(/<100ms +<100ms +- +0 entries/g)).toHaveLength(2);
-});
-
-test.each([
-  ['No read was late', [{}, {}]],
-  ['the disk of b.', [{ readMs: 300 }, { readMs: 300, fsyncMs: 210 }]],
-  ['the nodes or the operator lack CPU', [{ statusMs: 470 }, { statusMs: 466 }]],
-  ['the CPU or the network of b.', [{}, { statusMs: 466 }]],
-  ['the leader, or the network', [{ readMs: 300 }, { readMs: 300 }]],
-  ['the disk of b, or the connection', [{}, { statusMs: 12, readMs: 640 }]],
-])(
-  'the latency names its likely cause: %s',
-  (cause, times: { statusMs?: number; readMs?: number; fsyncMs?: number }[]) => {
-    const members = times.map(({ statusMs, readMs, fsyncMs }, at) => ({
-      name: 'ab'.charAt(at),
-      statusCall: { ok: true, ms: statusMs },
-      linearizableRead: { ok: true, ms: readMs },
-      fsyncMs,
-      lagEntries: 0,
-    }));
-    expect(latencyScreen({ time: '2026-01-31T09:00:00Z', thresholdMs: 100, slowFsyncMs: 50, members }, 0)).toContain(
-      cause,
-    );
-  },
-);

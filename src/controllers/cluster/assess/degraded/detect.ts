@@ -1,5 +1,6 @@
 // Finds the one voter that runs, but serves much worse than its peers. Pure.
 // Danger avoided: a false alarm. So what leads to a mitigation rests on etcd's own metrics, and never on silence.
+import { slowFsyncMs } from '../../../../etcd/wal.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
 import type { Latency, Sample, Symptom } from '../../observed/degraded.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -17,7 +18,6 @@ import {
   sampleOf,
   samplesOf,
   samplesOfLast,
-  slowFsyncMs,
   windowsOf,
   type SampleWindow,
 } from './samples.ts';

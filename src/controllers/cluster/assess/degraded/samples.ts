@@ -1,6 +1,7 @@
 // The last minute of measurements of the voters, and when the operator takes them. A healthy cluster has none. Pure.
 import type { RaftMetrics } from '../../../../etcd/etcd.ts';
 import { quorumSize } from '../../../../etcd/quorum.ts';
+import { slowFsyncMs } from '../../../../etcd/wal.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { lateCallMs, type Latency, type MemberSample, type Sample } from '../../observed/degraded.ts';
@@ -19,8 +20,6 @@ const sampleTtlMs = 70_000;
 const lateCallTtlMs = 25_000;
 /** The least length of a window, and the least number of its fsyncs, for a mean. */
 const minWindow = { ms: 8_000, fsyncs: 3 };
-/** A mean fsync above this is slow. etcd's FAQ asks for a 99th percentile below 10 ms. */
-export const slowFsyncMs = 50;
 
 /** The voters whose etcd runs. By the label, because a slow cluster often answers no membership list. */
 export const sampledVoters = ({ members, membership }: SampleInputs): readonly ObservedMember[] =>

@@ -1,7 +1,7 @@
 // The warnings about one degraded member, and about several slow ones. Pure.
+import { slowFsyncMs } from '../../../../etcd/wal.ts';
 import { findSlowMembers } from '../../assess/degraded/detect.ts';
 import { degradedVoters, openIncidentOf } from '../../assess/degraded/incidents.ts';
-import { slowFsyncMs } from '../../assess/degraded/samples.ts';
 import { formatMemberNames, reachableLeaderOf } from '../../assess/members.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
