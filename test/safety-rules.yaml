@@ -1162,6 +1162,7 @@ test/unit/plugin/operations.test.ts:
   - without a terminal, a command that can discard data needs --yes
 test/unit/plugin/ctl.test.ts:
   - ctl passes a login as a reference to its Secret, and leaves no Pod with it behind
+  - ctl skips the check of a server certificate only inside of the member's Pod
   - ctl saves no snapshot into a Pod that it then deletes
 test/unit/plugin/users.test.ts:
   - connect names the credentials of the operator only on request

@@ -47,7 +47,7 @@ export const ctlCommand: Command = {
     const member = nameArgument(name);
     if (!healthy) call.warn(printableLines([`No member is healthy. This asks ${member}: ${message}`]));
     if (login !== undefined) return runInClientPod(call, cluster, member, login);
-    if (!isDryRun(call)) return execEtcdctl(call, [namespaceFlagOf(cluster), member, '--container=etcd']);
+    if (!isDryRun(call)) return runInMember(call, cluster, member);
     call.warn(`etcdctl would run in ${member}, and needs no other Pod.\n`);
     return 0;
   },
@@ -69,6 +69,27 @@ async function loginOf(call: Invocation, cluster: EtcdCluster): Promise<Connecti
   const info = (asked === 'root' ? ofOperator : undefined) ?? (await chooseLogin(call, cluster, asked));
   const isInMember = info.login === undefined && info.tls?.secret === tlsNames(cluster.metadata?.name ?? '').client;
   return isInMember ? undefined : info;
+}
+
+/** Matches the options with which etcdctl also dials other hosts than its own Pod. */
+const otherHostsPattern = /^(--(cluster|endpoints|discovery-srv)(=|$)|-d)/;
+
+/**
+ * In the member, etcdctl dials `localhost`, and refuses an option for another address. A certificate that the user
+ * supplies can lack that name. So etcdctl does not verify such a certificate, as long as it stays inside of the Pod.
+ */
+async function runInMember(call: Invocation, cluster: EtcdCluster, member: string): Promise<number> {
+  const place = [namespaceFlagOf(cluster), member, '--container=etcd'];
+  const { type, secretName = '' } = cluster.spec.tls?.client.issuer ?? {};
+  const hasTLS = ['Allow', 'Require'].includes(cluster.status?.tls?.clientMode ?? '');
+  if (type !== 'Secret' || !hasTLS) return execEtcdctl(call, place);
+  if (!call.args.some((arg) => otherHostsPattern.test(arg)))
+    return execEtcdctl(call, place, ['--insecure-skip-tls-verify']);
+  const code = await execEtcdctl(call, place);
+  const { namespace = '', name = '' } = cluster.metadata ?? {};
+  const hint = `To reach other members, etcdctl needs the names localhost and *.${name}-peers.${namespace}.svc.DOMAIN in the certificate in Secret ${secretName}. Without them, it times out.`;
+  if (code !== 0) call.warn(printableLines([hint]));
+  return code;
 }
 
 async function runInClientPod(

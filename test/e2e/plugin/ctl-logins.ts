@@ -1,5 +1,6 @@
 // `kubectl etcdc ctl` with authentication: each kind of login, and what a script expects of etcdctl.
 import { etcdUsers } from '../../../src/crd/kinds.ts';
+import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 import type { Shell } from '../../support/documents/shell.ts';
 import { applyCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
@@ -30,6 +31,7 @@ export const ctlLogins: Scenario = {
     await applyCluster(run, 'etcd', { size: 1, auth, networkPolicy: { enabled: true } });
     const tls = { client: { requireCertificate: false } };
     await applyCluster(run, 'passwords', { size: 1, auth: { enabled: true, roles: [], users: [] }, tls });
+    await applyWithOwnCertificate(run, 'own');
     await waitUntilSettled(run, 'etcd');
     const before = await memberVersions(run);
 
@@ -54,6 +56,9 @@ export const ctlLogins: Scenario = {
 
     await waitUntilSettled(run, 'passwords');
     await type(run, shell, 'kubectl etcdc ctl passwords -- user list', '_operator');
+    await waitUntilSettled(run, 'own');
+    await type(run, shell, 'kubectl etcdc ctl own -- put /a b', 'OK');
+    await type(run, shell, 'kubectl etcdc ctl own -- endpoint status --cluster || true', 'needs the names localhost');
     await until('each Pod of ctl to be gone', async () => {
       const pods = await Promise.all([run.namespace, tenant].map((namespace) => run.api.list(podKind, { namespace })));
       const left = pods.flat().filter(({ metadata }) => metadata.name.includes('-ctl-'));
@@ -61,6 +66,17 @@ export const ctlLogins: Scenario = {
     });
   },
 };
+
+/** A cluster whose server certificate has only the names of the Service, and not `localhost`. */
+async function applyWithOwnCertificate(run: ScenarioRun, name: string): Promise<void> {
+  const lifetime = { startsAt: Date.now() - 3_600_000, endsAt: Date.now() + 365 * 86_400_000 };
+  const authority = await issueAuthority('company', lifetime);
+  const service = `${name}-client.${run.namespace}.svc`;
+  const names = [service, `${service}.cluster.local`];
+  const { certificate, key } = await issueLeaf(authority, { commonName: name, names, ...lifetime });
+  await createSecret(run, 'company', { 'ca.crt': authority.certificate, 'tls.crt': certificate, 'tls.key': key });
+  await applyCluster(run, name, { size: 1, tls: { client: { issuer: { type: 'Secret', secretName: 'company' } } } });
+}
 
 const memberVersions = async (run: ScenarioRun): Promise<string> =>
   JSON.stringify((await memberPods(run, 'etcd')).map(({ metadata, spec }) => [metadata.uid, spec]));

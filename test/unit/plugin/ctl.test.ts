@@ -38,7 +38,11 @@ class RecordingKubectl extends Kubectl {
     super([]);
     const members = [{ name: 'shop-a', healthy: true }];
     const metadata: EtcdCluster['metadata'] = { namespace: 'prod', name: 'shop' };
-    this.cluster = { metadata, spec: defaulted(spec), status: { endpoint: 'https://shop-client:2379', members } };
+    this.cluster = {
+      metadata,
+      spec: defaulted(spec),
+      status: { endpoint: 'https://shop-client:2379', members, tls: { clientMode: 'Require' } },
+    };
   }
 
   override async read(args: readonly string[], { input = '' } = {}): Promise<string> {
@@ -158,4 +162,19 @@ test('a user who keeps pressing Ctrl-C gets the command that deletes the Pod', a
   const kubectl = new RecordingKubectl(withAuth);
   kubectl.interrupted = Array.from({ length: 10 }, () => 'delete');
   expect((await ctl(kubectl)).said).toContain('kubectl delete --namespace=prod pod/shop-ctl-');
+});
+
+const ownCertificate = { tls: { client: { issuer: { type: 'Secret', secretName: 'own' } } } } as const;
+
+test.each([
+  [ownCertificate, 'get /a', true],
+  [ownCertificate, 'endpoint status --cluster', false],
+  [ownCertificate, '--discovery-srv=example.com get /a', false],
+  [{ tls: {} }, 'get /a', false],
+])('only a supplied certificate is not verified, and only inside of the Pod: %j %s', async (spec, line, isSkipped) => {
+  const kubectl = new RecordingKubectl(spec);
+  kubectl.exec = () => Promise.resolve(1);
+  const { said } = await ctl(kubectl, {}, line.split(' '));
+  expect(kubectl.calls.flat().includes('--insecure-skip-tls-verify')).toBe(isSkipped);
+  expect(said.includes('needs the names localhost')).toBe(spec === ownCertificate && !isSkipped);
 });
