@@ -2,7 +2,14 @@
 import { randomBytes } from 'node:crypto';
 import { EtcdError } from '../errors.ts';
 import { decodePassword } from '../values/password.ts';
-import { isRoleListedByNameOnly, isUserAskedFor, type AuthEntry, type AuthNames, type SeededPassword } from './auth.ts';
+import {
+  authProbeUser,
+  isRoleListedByNameOnly,
+  isUserAskedFor,
+  type AuthEntry,
+  type AuthNames,
+  type SeededPassword,
+} from './auth.ts';
 import type { MemberCall } from './call.ts';
 import { Auth, Permission_Type as Type, type AuthStatusResponse, type Permission } from './gen/rpc_pb.ts';
 import { toEtcdError } from './grpc-errors.ts';
@@ -57,7 +64,7 @@ const isAuthEnabled = async (call: MemberCall): Promise<boolean> =>
  */
 export async function probeAuthByLogin(call: MemberCall): Promise<boolean> {
   try {
-    await call.sendUnary(Auth.method.authenticate, { name: 'operator-asks-if-authentication-is-on' });
+    await call.sendUnary(Auth.method.authenticate, { name: authProbeUser });
     return true;
   } catch (error) {
     const failed = toEtcdError('authenticate', error);

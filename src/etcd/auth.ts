@@ -25,6 +25,9 @@ export type AuthEntry =
 /** The etcd user as which the operator and its agents log in, where members ask for no client certificate. */
 export const operatorUser = '_operator';
 
+/** The name in a login that only tests whether authentication is on. etcd logs it as a failed login. */
+export const authProbeUser = 'operator-asks-if-authentication-is-on';
+
 export interface AuthChange {
   readonly entry: AuthEntry;
   readonly isWanted: boolean;

@@ -3,6 +3,7 @@ import type { Command, Invocation } from './command.ts';
 import { auditCommand } from './commands/audit.ts';
 import { backupsCommand } from './commands/backups.ts';
 import { checkCommand } from './commands/check.ts';
+import { clientsCommand } from './commands/clients.ts';
 import { connectCommand } from './commands/connect.ts';
 import { credentialsCommand, replaceLoginCommand } from './commands/credentials.ts';
 import { ctlCommand } from './commands/ctl.ts';
@@ -57,6 +58,7 @@ export const commands: Readonly<Partial<Record<string, Command>>> = {
   status: statusCommand,
   audit: auditCommand,
   connect: connectCommand,
+  clients: clientsCommand,
   credentials: credentialsCommand,
   users: usersCommand,
   'replace-login': replaceLoginCommand,

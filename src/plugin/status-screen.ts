@@ -6,7 +6,8 @@ import { printable } from '../values/printable.ts';
 import { indented, formatTable } from '../values/table.ts';
 import { parseTimeMs } from '../values/time.ts';
 import { pluginCommandFor, clusterDisplayKey } from './command.ts';
-import { externalAddressOf } from './connect/connection-info.ts';
+import { sharedSecretOf } from './clients/secrets.ts';
+import { externalAddressOf, isAuthOn } from './connect/connection-info.ts';
 import { freshnessOf, type Freshness, type OperatorContext } from './freshness.ts';
 import { historyLine } from './history-line.ts';
 import { migrationProgressTable } from './move-in/migration-progress.ts';
@@ -44,6 +45,7 @@ export function statusScreen(cluster: EtcdCluster, context: ScreenContext): stri
         ...observationLines(freshness, now),
       ].flatMap((text) => wrapText(text, textWidthOf(context) - 2)),
     ),
+    ...indented(clientsLines(cluster).map(printable)),
     '',
     ...formatLabelled(
       [
@@ -68,6 +70,16 @@ const joinLines = (all: readonly string[]): string => `${all.join('\n')}\n`;
 
 const formatHeadline = ({ state, colour, remark, cause }: Headline, paint: Paint): string =>
   `${paint(colour, state)}${remark === undefined ? '' : `, ${remark}`}${cause === undefined ? '' : `: ${printable(cause)}`}`;
+
+/** The address and the Secret. It is not wrapped, so that a script or a person finds both in one line. */
+function clientsLines(cluster: EtcdCluster): readonly string[] {
+  const secret = sharedSecretOf(cluster);
+  const login = isAuthOn(cluster) ? ', with the Secret of their user' : '';
+  return optionalText(
+    cluster.status?.endpoint,
+    (address) => `clients: ${address}${secret === undefined ? login : `, Secret ${secret}`}`,
+  );
+}
 
 function observationLines(freshness: Freshness, now: number): readonly string[] {
   if (freshness.state === 'unknown') return [`last observation unknown: ${freshness.cause}`];

@@ -13,6 +13,7 @@ import { coldStart } from './lifecycle/cold-start.ts';
 import { namespaceRestore } from './recovery/namespace-restore.ts';
 import { snapshotsComeBack } from './backups/recreated-snapshot-objects.ts';
 import { connectGuide, connectGuideAlone } from './clients/connect-guide.ts';
+import { refusedClients } from './clients/refused-clients.ts';
 import { connect } from './clients/connection-guides.ts';
 import { bootCheck } from './integrity/corruption-at-start.ts';
 import { corrupt } from './integrity/corrupt-members.ts';
@@ -225,6 +226,7 @@ export const scenarios: readonly Scenario[] = [
   plugin,
   releasedPlugin,
   ctlLogins,
+  refusedClients,
   pointInTimeGuide,
   disasterGuide,
   quorumGuide,

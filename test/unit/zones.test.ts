@@ -74,7 +74,16 @@ const zones: Readonly<Record<string, Zone>> = {
     imports: [...decisions, 'src/version.ts', `${cluster}/plan.ts`, `${cluster}/report`],
     pure: true,
   },
-  'src/plugin': { imports: [...objects, ...agent, 'src/agent/usage/from-file.ts', 'src/explain', 'src/version.ts'] },
+  'src/plugin': {
+    imports: [
+      ...objects,
+      ...agent,
+      'src/agent/usage/from-file.ts',
+      'src/controllers/certificates/wanted.ts',
+      'src/explain',
+      'src/version.ts',
+    ],
+  },
 };
 
 const root = join(import.meta.dirname, '../..');

@@ -107,7 +107,7 @@ const commonLogsArgs = (cluster: EtcdCluster, { follow, since, tail }: Invocatio
 ];
 
 /** Converts --since for kubectl, which reads the durations of Go: they have neither days nor weeks. */
-function parseSince(since: string): string {
+export function parseSince(since: string): string {
   const plain = toGoDuration(since);
   if (/^[+]?(0|([0-9.]+([nuµm]?s|m|h))+)$/.test(plain)) return plain;
   throw new CliError('--since must be a duration such as 10m or 2d. The units are s, m, h, d and w.');

@@ -1,6 +1,7 @@
 // The key figures of a cluster: the data of `status --output`, and of a row in the overview. Pure.
 import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { sharedSecretOf } from '../clients/secrets.ts';
 import { freshnessOf } from '../freshness.ts';
 import type { ClusterInContext } from '../read-clusters.ts';
 import { backupProblemOf, userActionsOf, type UserAction } from './actions.ts';
@@ -23,6 +24,8 @@ export function statusSummaryOf({ cluster, ...context }: ClusterInContext) {
     cause,
     lastObservedTime: freshness.observedAt === undefined ? undefined : rfc3339(freshness.observedAt),
     phase,
+    endpoint: status.endpoint,
+    clientSecret: sharedSecretOf(cluster),
     membersReady,
     failuresTolerated: membersToSpare(status),
     version,

@@ -45,6 +45,7 @@ const lines: Readonly<Record<Command['kind'], readonly string[]>> = {
     'audit -A',
     'connect etcdcluster/shop',
     'connect etcduser/api',
+    'clients etcdc/shop',
     'users etcdc/shop',
     'users -A',
     'logs etcdc/shop',

@@ -31,6 +31,7 @@ const showing: readonly (readonly [string, Invocation['options']])[] = [
   ['audit shop', {}],
   ['connect etcdcluster/shop', {}],
   ['connect etcduser/api', {}],
+  ['clients shop', {}],
   ['users shop', {}],
   ['logs shop', { tail: '100' }],
   ['explain shop', {}],
