@@ -83,6 +83,12 @@ const fileStates = {
   NotRunning: 'gets current files at its next start',
 };
 
+const endRemarks = {
+  Certificate: '',
+  CAChange: ', when the CA changes',
+  ReplacedLogin: ', when its former login ends',
+};
+
 /** A Pod gets its restart command on the screen when its files have less time left than this. */
 const restartSoonMs = 90 * 86_400_000;
 
@@ -95,7 +101,7 @@ function podLines({ secrets, pods }: ClientsReport, context: Context): readonly 
     startTime === undefined ? '-' : ago(startTime, context),
     untilTime === undefined
       ? fileStates[files]
-      : `${formatEnd(untilTime, context)}${endedBy === 'CAChange' ? ', when the CA changes' : ''}`,
+      : `${formatEnd(untilTime, context)}${endRemarks[endedBy ?? 'Certificate']}`,
   ]);
   const newest = new Map(secrets.map(({ namespace, name, expiryTime }) => [joinKey(namespace, name), expiryTime]));
   const due = pods.filter(
@@ -109,7 +115,9 @@ function podLines({ secrets, pods }: ClientsReport, context: Context): readonly 
     ...firstOf(rows, maxRows, (some) =>
       table(['POD', 'SECRET', 'STARTED', 'FILES OF ITS START WORK UNTIL'], some, context),
     ),
-    ...(commands.length === 0 ? [] : ['Restart these, unless they read their files again by themselves:']),
+    ...(commands.length === 0
+      ? []
+      : ['Restart these. One that reads its files again by itself needs that only after a replaced login:']),
     ...firstOf(commands, maxRows, (some) => indented(some)),
   ];
 }

@@ -21,7 +21,7 @@ export interface ClientSecret {
   /** The keys that a client needs. */
   readonly keys: readonly string[];
   /** The certificates that still work, the oldest first. */
-  readonly certificates: readonly IssuedCertificate[];
+  readonly certificates: readonly (IssuedCertificate & { readonly username?: string })[];
 }
 
 export const requiresCertificate = ({ spec }: EtcdCluster): boolean => spec.tls?.client.requireCertificate !== false;
@@ -62,7 +62,7 @@ export function clientSecretsOf(cluster: EtcdCluster, users: readonly EtcdUser[]
 
 /** Until when a process works that has read its files only once, at the start of its container. */
 export type FileValidity =
-  | { readonly state: 'Until'; readonly at: number; readonly by: 'Certificate' | 'CAChange' }
+  | { readonly state: 'Until'; readonly at: number; readonly by: 'Certificate' | 'CAChange' | 'ReplacedLogin' }
   /** Its certificate has ended, has lost its CA, or is older than the operator's records. */
   | { readonly state: 'MustRestart' }
   /** The status lists no certificate of the Secret. */
@@ -97,10 +97,12 @@ function validitiesOf({ status }: EtcdCluster, secret: ClientSecret, use: Secret
   ];
 }
 
-function certificateValidityOf({ certificates }: ClientSecret, startedAt: number): FileValidity {
+function certificateValidityOf({ certificates, user }: ClientSecret, startedAt: number): FileValidity {
   if (certificates.length === 0) return { state: 'Unknown' };
   const held = certificateAt(certificates, startedAt);
-  return held ? { state: 'Until', at: parseTimeMs(held.expiryTime), by: 'Certificate' } : { state: 'MustRestart' };
+  if (held === undefined) return { state: 'MustRestart' };
+  const by = (held.username ?? user) === user ? 'Certificate' : 'ReplacedLogin';
+  return { state: 'Until', at: parseTimeMs(held.expiryTime), by };
 }
 
 const statesByUrgency = ['MustRestart', 'Until', 'Unknown', 'NoEnd', 'NotRunning'] as const;

@@ -196,6 +196,19 @@ describe('the files of a Pod', () => {
     expect(report.screen.match(/deployment\/\w+/g)).toEqual(['deployment/old', 'deployment/ca']);
   });
 
+  test('end with their login, if that was replaced', async () => {
+    const certificates = [
+      { issueTime: day(-9), expiryTime: day(1), issuer: 'ca', username: 'api' },
+      { issueTime: day(-1), expiryTime: day(700), issuer: 'ca', username: 'api.1' },
+    ];
+    const status = { binding: { name: 'api-etcd' }, username: 'api.1', login: 'Certificate', certificates };
+    const user = { metadata: { namespace: 'prod', name: 'api' }, spec: { cluster: { name: 'shop' } }, status };
+    const spec = { volumes: [{ name: 'tls', secret: { secretName: 'api-etcd' } }] };
+    const report = await clients({ users: [user], pods: [podOf('prod/a', '', -5, { spec })] });
+    expect(report.pods).toMatchObject([{ untilTime: day(1), endedBy: 'ReplacedLogin' }]);
+    expect(report.screen).toContain('deployment/a');
+  });
+
   test('that have ended need a restart, also if the status still lists them', async () => {
     const clientCertificates = [{ secret, issueTime: day(-90), expiryTime: day(-1) }];
     const report = await clients({ cluster: clusterWith({}, { clientCertificates }), pods: [podOf('prod/a', '', -5)] });
