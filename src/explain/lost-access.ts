@@ -96,6 +96,10 @@ function bySwitch(before: EtcdClusterSpec, o: Observed): readonly string[] {
       isClientUserUsed && roles.length > 0 && !roles.includes('root'),
       `${shared}, for all that the roles of the user ${clientUser} do not allow.`,
     ),
+    ...lineIf(
+      isClientUserUsed && roles.length > 0,
+      `${shared}, if they use the JSON gateway: it refuses a certificate that names a user.`,
+    ),
     ...lineIf(hasOtherCAs, 'Clients with a certificate of a trusted CA, unless its common name is a user.'),
   ];
 }

@@ -66,9 +66,9 @@ test.each<[Kind, object, readonly string[]]>([
   ['mutual TLS', { etcd: { snapshotCount: 20_000 } }, []],
   ['mutual TLS', { size: 0 }, ['spec.size']],
   ['mutual TLS', { auth: { enabled: true } }, []],
-  ['mutual TLS', { auth: { enabled: true, users: [client('root')] } }, []],
+  ['mutual TLS', { auth: { enabled: true, users: [client('root')] } }, ['gateway']],
   ['mutual TLS', { auth: { enabled: true, users: [client()] } }, ['shop-client-tls']],
-  ['mutual TLS', { auth: { enabled: true, users: [client('reader')], ...reader('Read', '/') } }, ['roles']],
+  ['mutual TLS', { auth: { enabled: true, users: [client('reader')], ...reader('Read', '/') } }, ['roles', 'gateway']],
   ['mutual TLS', { tls: { client: { mode: 'Allow' } } }, []],
   ['mutual TLS', { tls: { client: { mode: 'Disabled' } } }, ['https']],
   ['mutual TLS', { tls: { client: { requireCertificate: false } }, auth: { enabled: false } }, []],
@@ -97,7 +97,7 @@ test.each<[Kind, object, readonly string[]]>([
   ['exposed', { service: { loadBalancerSourceRanges: ['10.0.0.0/8'] } }, ['loadBalancerSourceRanges']],
   ['exposed', { networkPolicy: { clients: [] } }, ['"web"']],
   ['exposed', { networkPolicy: { clients: [web, { podSelector: {} }] } }, []],
-  ['exposed', { auth: { enabled: true, users: [client('root')] } }, ['common name']],
+  ['exposed', { auth: { enabled: true, users: [client('root')] } }, ['gateway', 'common name']],
 ])('%s: %j', async (kind, edit, values) => {
   expect((await preview(kind, edit)).lostAccess).toEqual(values.map((value) => expect.stringContaining(value)));
 });

@@ -174,7 +174,7 @@ const stallOnClientUser = (o: Observed): RuleVerdict =>
     'Authentication stays off: applications with the shared client certificate would lose their access. They are the user client, which spec.auth.users does not list.',
     {
       next: requiresClientCertificate(o.cluster.spec)
-        ? 'The operator turns authentication on when that user is listed. A certificate with another common name needs a user of that name.'
+        ? 'The operator turns authentication on when that user is listed. A certificate with another common name needs a user of that name, and a client of the JSON gateway needs a password.'
         : 'The operator turns authentication on when that user is listed. With requireCertificate: false, it also needs a passwordSecret, and applications must send that password.',
       action: `Add one entry. ${clientUserAdvice(clusterName(o).name)}.`,
     },
