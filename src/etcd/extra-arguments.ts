@@ -37,7 +37,10 @@ export function translateExtraArguments(version: string, extra: Readonly<Record<
 
 /** What one extra argument becomes in an etcd version: the same flag, a renamed flag, a feature gate, or a refusal. */
 type ResolvedArgument =
-  { readonly name: string } | { readonly renamed: string } | { readonly gate: string } | { readonly refusal: string };
+  | { readonly name: string }
+  | { readonly renamed: string }
+  | { readonly gate: string }
+  | { readonly refusal: string };
 
 /** An extra argument that this etcd version takes as a feature gate. */
 interface GateArgument {

@@ -179,7 +179,8 @@ export interface SimMember {
   readonly host: string | undefined;
   /** The required topology spread constraint of its Pod. */
   readonly constraint:
-    { readonly topologyKey: string; readonly maxSkew: number; readonly minDomains: number } | undefined;
+    | { readonly topologyKey: string; readonly maxSkew: number; readonly minDomains: number }
+    | undefined;
   /** Its Service exists. */
   readonly service: boolean;
   /** Its Pod was made from another spec than today's: of which the image alone is another, or more. */

@@ -362,7 +362,7 @@ describe('the check', () => {
 
 test('no comment silences a rule', () => {
   // Written so that it does not find itself.
-  const silencing = /(?:eslint|oxlint|prettier)-(?:dis[a]ble|ign[o]re)|@ts-(?:ign[o]re|no[c]heck|expect-[e]rror)/;
+  const silencing = /(?:eslint|oxlint|oxfmt|prettier)-(?:dis[a]ble|ign[o]re)|@ts-(?:ign[o]re|no[c]heck|expect-[e]rror)/;
   const ours = ['src', 'test', 'tools'].flatMap(files).filter((path) => !path.startsWith('src/etcd/gen/'));
   expect(ours.filter((path) => silencing.test(text(path)))).toEqual([]);
 });

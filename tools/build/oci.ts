@@ -7,7 +7,10 @@ export interface ImageFile {
   /** Absolute, in the image. */
   readonly path: string;
   readonly from:
-    { readonly file: string } | { readonly text: string } | { readonly link: string } | { readonly folder: true };
+    | { readonly file: string }
+    | { readonly text: string }
+    | { readonly link: string }
+    | { readonly folder: true };
   readonly mode?: number;
 }
 

@@ -8,7 +8,7 @@ import { unitTests, type UnitTest } from './unit.ts';
 const rewriteHint = 'To rewrite what can be: npm run check -- --write';
 
 export interface CheckOptions {
-  /** Bad formatting and outdated files are rewritten first. Else nothing waits for the formatter, which takes one core. */
+  /** Bad formatting and outdated files are rewritten first. */
   readonly write?: boolean;
   /** Also the unit tests of the level `extended`. */
   readonly extended?: boolean;
@@ -20,7 +20,7 @@ export function checkSteps({ write = false, extended = false }: CheckOptions = {
     unitTests().flatMap(({ file, step, isExtended }) => (step === name && (extended || !isExtended) ? file : []));
   const generated: Step = { name: 'generated', run: () => checkGenerated(write) };
   const others: readonly Step[] = [
-    { name: 'format', run: () => runProgram('prettier/bin/prettier.cjs', [...prettierArgs(write), '.'], rewriteHint) },
+    { name: 'format', run: () => runProgram('oxfmt/bin/oxfmt', [write ? '--write' : '--check'], rewriteHint) },
     { name: 'lint', run: () => runProgram('oxlint/bin/oxlint', ['--deny-warnings'], 'No comment may silence a rule.') },
     { name: 'types', run: () => runProgram('typescript/bin/tsc', tscArgs, '') },
     { name: 'unit', run: () => runJest(filesOf('unit'), jestOptions(write)) },
@@ -49,12 +49,6 @@ const tscArgs = [
   '--tsBuildInfoFile',
   'node_modules/.cache/types.tsbuildinfo',
 ];
-
-/** The arguments of Prettier to check the formatting, or with `write` to fix it. */
-function prettierArgs(write: boolean): readonly string[] {
-  const known = ['--cache', '--cache-strategy=content', '--log-level=warn'];
-  return write ? ['--write', ...known] : ['--check', ...known];
-}
 
 /** Fails if a generated file differs from what its sources give. With `write`, rewrites it first. */
 async function checkGenerated(write: boolean): Promise<StepResult> {

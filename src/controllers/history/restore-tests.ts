@@ -20,7 +20,8 @@ import {
 } from './restore-test-result.ts';
 
 export type RestoreTestStep =
-  ({ readonly kind: 'CreateRestoreTest' } & PodVariants) | { readonly kind: 'DeleteRestoreTest'; readonly pod: Pod };
+  | ({ readonly kind: 'CreateRestoreTest' } & PodVariants)
+  | { readonly kind: 'DeleteRestoreTest'; readonly pod: Pod };
 
 /** Plans to delete the Pods of finished restore tests, and to create one for a test that is due. */
 export function restoreTestSteps(o: ObservedHistory): readonly RestoreTestStep[] {

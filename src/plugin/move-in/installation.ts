@@ -116,11 +116,8 @@ interface Projection extends DataObjectRef {
 }
 
 /** A mounted Secret or ConfigMap as a list of one. Empty without a name. */
-const projection = (
-  kind: DataObjectRef['kind'],
-  name: string | undefined,
-  items?: Projection['items'],
-): Projection[] => (name === undefined ? [] : [{ kind, name, items }]);
+const projection = (kind: DataObjectRef['kind'], name: string | undefined, items?: Projection['items']): Projection[] =>
+  name === undefined ? [] : [{ kind, name, items }];
 
 const projectionsOf = ({ secret, configMap, projected }: Raw<V1Volume>): readonly Projection[] => [
   ...projection('Secret', secret?.secretName, secret?.items),

@@ -107,7 +107,7 @@ async function buildReleaseCommit(commit: string, folder: string, report: Report
  * Matches the devDependencies that only tests and checks need. The others, such as the object store clients, can go
  * into the bundle.
  */
-const onlyForChecks = /jest|^(oxlint|prettier|typescript|marked|@types\/|@bufbuild\/(buf|protoc-gen-es)$)/;
+const onlyForChecks = /jest|^(oxlint|oxfmt|prettier|typescript|marked|@types\/|@bufbuild\/(buf|protoc-gen-es)$)/;
 
 /**
  * Rewrites a package.json so that npm installs only the bundler and what it bundles, as the lockfile pins them: no test

@@ -31,7 +31,8 @@ export interface StartOptions {
  * message.
  */
 export type StartResult =
-  { readonly run: RunningMember; readonly violations: readonly string[] } | { readonly exit: string };
+  | { readonly run: RunningMember; readonly violations: readonly string[] }
+  | { readonly exit: string };
 
 /** Derives a fake member ID from a peer URL and the cluster token. */
 export const memberIDOf = (peerURL: string, token: string): bigint => hash(`${peerURL} ${token}`);

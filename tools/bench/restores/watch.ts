@@ -53,13 +53,9 @@ export async function watchTimeline({ api, namespace }: ScenarioRun): Promise<Ti
 
 /** Waits until the status has all members as ready voters of an etcd cluster other than this one. Resolves to the time. */
 export function untilVoters(run: ScenarioRun, name: string, formerClusterID?: string): Promise<number> {
-  return untilCluster(
-    run,
-    name,
-    'to have all its voters',
-    ({ spec, status: { clusterID, readyMembers, plan } = {} }) =>
-      clusterID !== undefined && clusterID !== formerClusterID && readyMembers === spec.size
-        ? { is: Date.now() }
-        : { seen: plan?.message ?? 'no plan yet' },
+  return untilCluster(run, name, 'to have all its voters', ({ spec, status: { clusterID, readyMembers, plan } = {} }) =>
+    clusterID !== undefined && clusterID !== formerClusterID && readyMembers === spec.size
+      ? { is: Date.now() }
+      : { seen: plan?.message ?? 'no plan yet' },
   );
 }

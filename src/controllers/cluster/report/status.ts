@@ -168,7 +168,8 @@ const identityBeforeLastRecovery = (recoveries: EtcdClusterStatus['recoveries'] 
 /** The status fields that say which etcd cluster this is, and where its data came from. */
 type IdentityStatus = {
   readonly [K in 'clusterID' | 'bootstrap' | 'restore' | 'recoveries' | 'deferredSpecHash']?:
-    EtcdClusterStatus[K] | undefined;
+    | EtcdClusterStatus[K]
+    | undefined;
 };
 
 /** The status fields that record what the first step of the plan begins. */

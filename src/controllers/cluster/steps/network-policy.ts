@@ -19,7 +19,8 @@ interface ApplyNetworkPolicy {
 }
 
 export type NetworkPolicyStep =
-  ApplyNetworkPolicy | { readonly kind: 'DeleteNetworkPolicy'; readonly name: string; readonly uid: string };
+  | ApplyNetworkPolicy
+  | { readonly kind: 'DeleteNetworkPolicy'; readonly name: string; readonly uid: string };
 
 const stepPolicyName = ({ policy }: Pick<ApplyNetworkPolicy, 'policy'>): string => policy.metadata?.name ?? '';
 

@@ -26,7 +26,9 @@ interface FinishResize extends MemberPodRef {
 }
 
 export type ResizeStep =
-  (MemberPodRef & { readonly kind: 'NoteResize'; readonly open: OpenResize }) | ResizePod | FinishResize;
+  | (MemberPodRef & { readonly kind: 'NoteResize'; readonly open: OpenResize })
+  | ResizePod
+  | FinishResize;
 
 /** A new Pod has the resources of the spec from its start. */
 const whenBlocked = (): WhenBlocked => ({ restart: 'inWindow', newPod: 'inRollout' });

@@ -71,7 +71,14 @@ export type Missing =
   | 'endpoints';
 
 type Purpose =
-  'standby' | 'learner' | 'degraded' | 'defragmentation' | 'stop' | 'authentication' | 'comparison' | 'data';
+  | 'standby'
+  | 'learner'
+  | 'degraded'
+  | 'defragmentation'
+  | 'stop'
+  | 'authentication'
+  | 'comparison'
+  | 'data';
 
 /** `noAnswer`: the Pod is Ready, and etcd does not confirm that it serves. Perhaps only the operator is cut off. */
 type Disruption = 'node' | 'dns' | 'data' | 'comparison' | 'pod' | 'endpoints' | 'noAnswer';

@@ -16,7 +16,8 @@ export interface StoreCheck {
 }
 
 export type StoreCheckResult =
-  { readonly store: 'empty' | 'hasBackups' } | { readonly store: 'unknown'; readonly why: string };
+  | { readonly store: 'empty' | 'hasBackups' }
+  | { readonly store: 'unknown'; readonly why: string };
 
 export interface StoreCheckPod {
   readonly uid: string;

@@ -67,12 +67,8 @@ export function switchObstaclesOf(o: Observed): readonly ReadyToSwitchObstacle[]
   ];
 }
 
-const obstacleIf = (
-  isSo: boolean,
-  reason: string,
-  message: string,
-  action: string,
-): readonly ReadyToSwitchObstacle[] => (isSo ? [{ reason, message, action }] : []);
+const obstacleIf = (isSo: boolean, reason: string, message: string, action: string): readonly ReadyToSwitchObstacle[] =>
+  isSo ? [{ reason, message, action }] : [];
 
 /** The obstacles that also roll back a switch that has begun: deletion, pause, size 0 and an invalid spec. */
 export const switchInterruptions = (o: Observed): readonly ReadyToSwitchObstacle[] => [
