@@ -46,8 +46,11 @@ const regressions = [
 function chosenCombinations(): readonly Combination[] {
   if (only !== undefined) return [parseCombination(only)];
   if (seeds !== undefined) return seeds.split(',').map(Number).flatMap(coveringArray);
-  const all = [...regressions.map(parseCombination), ...coveringArray(1), ...sampleOneIn(5, simpleCombinations)];
-  return [...sampleOf(all)];
+  // Each regression case is the only test of a safety rule, so none is left to the sample.
+  return [
+    ...regressions.map(parseCombination),
+    ...sampleOf([...coveringArray(1), ...sampleOneIn(5, simpleCombinations)]),
+  ];
 }
 
 test.each(chosenCombinations().map((c) => [nameOf(c), c] as const))('%s', async (_, c) => {
