@@ -162,6 +162,9 @@ const outlooks: Readonly<Record<OutlookName, Outlook>> = {
   }),
   noReports: (_, members) => ({
     next: notReplaced(members, 'no healthy member reports its connections'),
-    action: `Look for a NetworkPolicy that blocks port ${String(metricsPort)} between the operator and the members.`,
+    // The others report the end of a member that stops a moment later.
+    ...(members.some(({ pod }) => pod?.deleting !== true) && {
+      action: `Look for a NetworkPolicy that blocks port ${String(metricsPort)} between the operator and the members.`,
+    }),
   }),
 };
