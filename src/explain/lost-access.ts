@@ -109,20 +109,28 @@ const userOf = ({ auth }: EtcdClusterSpec, name: string) => auth?.users?.find((u
 function byUsers(before: EtcdClusterSpec, o: Observed): readonly string[] {
   const { spec } = o.cluster;
   const ofSpec = (before.auth?.users ?? []).flatMap(({ name, passwordSecret }) => {
-    const user = `The user ${quoteIfUnusual(name)}`;
+    const shared = name === clientUser ? ` (applications with ${tlsNames(clusterName(o).name).client})` : '';
+    const user = `The user ${quoteIfUnusual(name)}${shared}`;
     const after = userOf(spec, name);
     if (after === undefined) return [`${user}, which is removed.`];
     const lost = (['Read', 'Write'] as const).filter((access) =>
       rangesOf(before, name, access).some((range) => !isRangeCovered(range, rangesOf(spec, name, access))),
     );
     return [
-      ...lineIf(lost.length > 0, `${user}, which can ${formatList(lost).toLowerCase()} fewer keys.`),
+      ...lineIf(
+        lost.length > 0,
+        `${user}, which can ${formatList(lost).toLowerCase()} ${(after.roles ?? []).length === 0 ? 'no' : 'fewer'} keys.`,
+      ),
       ...lineIf(passwordSecret !== undefined && after.passwordSecret === undefined, `${user}, if it sends a password.`),
     ];
   });
   const namespaces = [...new Set(accountsBeyondDelegation(o).map(({ namespace }) => namespace))].sort();
   return [
     ...ofSpec,
+    ...lineIf(
+      before.auth !== undefined && spec.auth === undefined,
+      'Each EtcdUser. Authentication stays on until spec.auth.enabled is false.',
+    ),
     ...lineIf(
       before.auth?.rootPasswordSecret !== undefined && spec.auth?.rootPasswordSecret === undefined,
       'The user root, if it sends a password.',

@@ -197,6 +197,10 @@ export const warningReasons = {
     'A delegated prefix also opens longer names, as /shop opens /shopping/.',
     'End each prefix in `auth.delegations` with a slash.',
   ),
+  AuthenticationKept: warning(
+    'The spec no longer has `auth`, so its users are gone. Authentication stays on, because former EtcdUsers of other namespaces have certificates that members still accept.',
+    'Put `auth` back. Or replace the CA with an EtcdOperation of type RotateCertificates, and then set `auth.enabled` to false.',
+  ),
   TenantsHaveAllRights: warning(
     'Authentication is off, and former EtcdUsers of other namespaces have certificates that members still accept.',
     `Set \`auth.enabled\` to true, and replace the CA with an EtcdOperation of type RotateCertificates. ${clientUserAdvice()}.`,

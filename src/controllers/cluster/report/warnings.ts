@@ -25,7 +25,7 @@ import { grantWarnings } from '../rules/auth/grants.ts';
 import { isolationWarnings } from '../rules/auth/isolation.report.ts';
 import { lineBreakWarnings, unusablePasswordWarnings } from '../rules/auth/passwords.ts';
 import { revocationWarning } from '../rules/auth/revocation.report.ts';
-import { formerTenantsWarning } from '../rules/auth/tenants.ts';
+import { formerTenantsWarning, keptAuthenticationWarning } from '../rules/auth/tenants.ts';
 import { degradedMemberWarnings, slowClusterWarning } from '../rules/degraded/degraded.report.ts';
 import { addressWarnings } from '../rules/network/addresses.report.ts';
 import { podCopyWarning } from '../rules/lifecycle/pod-copies.report.ts';
@@ -73,6 +73,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   ownIssuerSecretWarning,
   unmovedServiceWarnings,
   formerTenantsWarning,
+  keptAuthenticationWarning,
   growthWarning,
   quotaWarning,
   overriddenVolumeWarning,

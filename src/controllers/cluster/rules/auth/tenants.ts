@@ -2,7 +2,7 @@
 // Danger avoided: without authentication, the certificate of a tenant opens the keys of all others.
 import { requiresClientCertificate } from '../../../../crd/helpers/tls-modes.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
-import { isAuthOn } from '../../assess/auth/auth.ts';
+import { isAuthOn, shouldDisableAuth } from '../../assess/auth/auth.ts';
 import { namespacesOfTenants } from '../../assess/auth/tenants.ts';
 import { wantedTLS } from '../../assess/tls/tls.ts';
 import { effectiveSpecOf } from '../../observed/effective-spec.ts';
@@ -46,5 +46,19 @@ export function formerTenantsWarning(o: Observed) {
     message:
       'Former EtcdUsers of other namespaces can use all keys: authentication is off, and members still trust the CA of their certificates.',
     action: replaceCAAdvice,
+  } as const;
+}
+
+/** Warns that the removal of `spec.auth` has removed the users, and has not turned authentication off. */
+export function keptAuthenticationWarning(o: Observed) {
+  const { spec, status } = o.cluster;
+  if (spec.auth !== undefined || status?.tenants === undefined || !isAuthOn(o) || shouldDisableAuth(o))
+    return undefined;
+  return {
+    reason: 'AuthenticationKept',
+    message:
+      'Applications are locked out: the spec has no users, and authentication stays on, because certificates of other namespaces would open all keys.',
+    action:
+      'Put spec.auth back. To turn authentication off, replace the CA with an EtcdOperation of type RotateCertificates, and then set spec.auth.enabled to false.',
   } as const;
 }

@@ -71,6 +71,7 @@ describe('one edit removes the delegations and authentication', () => {
     await patch(env, { auth: null });
     await untilSettled(env, operator);
     expect([await isAuthEnabled(env), await accountsIn(env)]).toEqual([true, []]);
+    expect(await reasonsOf(env)).toContain('AuthenticationKept');
     await replaceCA(env);
     await untilQuiet(env, new TestOperator(env));
     await untilSettled(env, new TestOperator(env));
