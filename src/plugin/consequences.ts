@@ -56,10 +56,12 @@ export const hibernationConsequence = (cluster: string): Consequence =>
 export function newLoginConsequence({ metadata, spec, status }: EtcdUser): Consequence {
   const user = `EtcdUser ${metadata?.namespace ?? ''}/${metadata?.name ?? ''}`;
   const login = status?.login === 'Password' ? 'password' : 'certificate';
+  const earlier =
+    status?.formerLoginEndTime === undefined ? '' : ' The one before it, which still works, ends at once.';
   return disrupting(
     login === 'certificate' && spec.name !== undefined
       ? `${user} gets a new certificate. The old one works until it expires, because spec.name fixes its name. To end it, remove spec.name first.`
-      : `${user} gets a new ${login}. The old one works for one more hour.`,
+      : `${user} gets a new ${login}. The old one works for one more hour, so restart its applications before that.${earlier}`,
   );
 }
 

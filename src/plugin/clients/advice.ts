@@ -132,13 +132,19 @@ function filesAdvice({ cluster, secrets }: AdviceContext, pod: PodSummary | unde
   }
   const isUsable = ({ name }: ClientSecret): boolean =>
     name !== cluster.status?.tls?.clientSecret || name === sharedSecretOf(cluster);
-  const [only, other] = near.filter(isUsable);
-  if (only !== undefined && (other === undefined || !isAuthOn(cluster)))
-    return `Mount the Secret ${only.name}, and use ${formatKeys(only)}. \`${connectCommand(cluster, only)} --only=env\` prints the volume and the variables.`;
+  const usable = near.filter(isUsable);
+  const [first] = usable;
   const [shared] = withTLS;
-  if (isAuthOn(cluster) || shared === undefined)
-    return `Mount the Secret of ${only === undefined ? 'a new' : 'its'} EtcdUser in the namespace ${namespace}, and use ca.crt, tls.crt and tls.key. \`kubectl etcdc connect etcduser/NAME -n ${namespace} --only=env\` prints the volume and the variables.`;
-  return copyAdvice(cluster, shared, namespace);
+  const ofNewUser = `create an EtcdUser in the namespace ${namespace}, as in docs/connect.md, and mount its Secret`;
+  if (first === undefined)
+    return isAuthOn(cluster) || shared === undefined
+      ? `It needs a user: ${ofNewUser}.`
+      : copyAdvice(cluster, shared, namespace);
+  const mount = `Mount the Secret ${first.name}, and use ${formatKeys(first)}. \`${connectCommand(cluster, first)} --only=env\` prints the volume and the variables.`;
+  if (!isAuthOn(cluster)) return mount;
+  const others = usable.slice(1).map(({ name }) => name);
+  const instead = others.length === 0 ? '' : `take the Secret of another one (${formatShortList(others)}), or `;
+  return `${mount} It is then the user ${quoteIfUnusual(first.user ?? '')}. If \`${pluginCommandFor(cluster, 'users')}\` shows that this user does not fit, ${instead}${ofNewUser}.`;
 }
 
 /** The copy gets another name, because a cluster in that namespace can have a Secret with this one. */
@@ -211,11 +217,12 @@ export function adviseUser(
 /** For the certificate in `NAME-client-tls`, whose user exists only if the spec lists it. */
 function admitClientAdvice({ metadata, spec }: EtcdCluster): string {
   const user = { name: clientUser, roles: ['root'] };
-  const change = spec.auth?.users?.length
-    ? { op: 'add', path: '/spec/auth/users/-', value: user }
-    : { op: 'add', path: '/spec/auth/users', value: [user] };
-  const patch = `kubectl patch ${clusterResource} ${metadata?.name ?? ''} -n ${metadata?.namespace ?? ''} --type=json -p '${JSON.stringify([change])}'`;
-  return `Give it the Secret of an EtcdUser. Or give all rights to each client with this certificate: \`${patch}\`.`;
+  // A merge patch would replace the list, and a JSON patch needs its parent.
+  const [type, change] = spec.auth?.users?.length
+    ? ['json', [{ op: 'add', path: '/spec/auth/users/-', value: user }]]
+    : ['merge', { spec: { auth: { enabled: true, users: [user] } } }];
+  const patch = `kubectl patch ${clusterResource} ${metadata?.name ?? ''} -n ${metadata?.namespace ?? ''} --type=${type} -p '${JSON.stringify(change)}'`;
+  return `Give all rights to each client with this certificate: \`${patch}\`. Or give it the Secret of an EtcdUser.`;
 }
 
 const isInSpec = ({ spec }: EtcdCluster, user: string | undefined): boolean =>

@@ -94,7 +94,7 @@ function podEntryOf({ pod, secret, uses, validity }: SecretReader & { readonly v
 }
 
 export interface RefusedClient extends Advice {
-  /** For a connection: the Pod that had the address then. For a user: the Pods that read its Secret. */
+  /** For a connection: the Pod that had the address then. For a user: the Pods that read its Secret then. */
   readonly pods: readonly string[];
   readonly address?: string;
   /** The node that has the address. */
@@ -120,7 +120,8 @@ function refusedClientsOf(
     .flatMap((refusal): readonly RefusedClient[] => {
       const times = { count: refusal.count, lastTime: rfc3339(refusal.lastAt) };
       if ('user' in refusal) {
-        const own = [...new Set(readersByUser.get(refusal.user)?.map(({ pod }) => pod))];
+        const ofUser = new Set(readersByUser.get(refusal.user)?.map(({ pod }) => pod));
+        const own = [...ofUser].filter(({ createdAt }) => createdAt <= refusal.lastAt);
         return [{ pods: own.map(keyOf), user: refusal.user, ...times, ...adviseUser(context, refusal, own) }];
       }
       const { address, serverName } = refusal;

@@ -48,6 +48,7 @@ function modeOf({ mode, requiresCertificate, authEnabled }: ClientsReport): stri
 }
 
 const maxRows = 20;
+const dayMs = 86_400_000;
 
 function firstOf<T>(items: readonly T[], most: number, format: (some: readonly T[]) => readonly string[]) {
   const more = items.length - most;
@@ -58,7 +59,7 @@ const table = (heading: readonly string[], rows: readonly (readonly string[])[],
   formatTable([heading, ...rows]).map((line, index) => (index === 0 ? paint('bold', line) : line));
 
 const formatEnd = (time: string, { now }: Context): string =>
-  `${time.slice(0, 10)} (${parseTimeMs(time) > now ? `in ${formatAge(parseTimeMs(time) - now)}` : 'ended'})`;
+  `${parseTimeMs(time) - now < 2 * dayMs ? time : time.slice(0, 10)} (${parseTimeMs(time) > now ? `in ${formatAge(parseTimeMs(time) - now)}` : 'ended'})`;
 
 const ago = (time: string, { now }: Context): string => `${formatAge(now - parseTimeMs(time))} ago`;
 
@@ -90,7 +91,7 @@ const endRemarks = {
 };
 
 /** A Pod gets its restart command on the screen when its files have less time left than this. */
-const restartSoonMs = 90 * 86_400_000;
+const restartSoonMs = 90 * dayMs;
 
 function podLines({ secrets, pods }: ClientsReport, context: Context): readonly string[] {
   if (secrets.length === 0) return [];
@@ -117,7 +118,7 @@ function podLines({ secrets, pods }: ClientsReport, context: Context): readonly 
     ),
     ...(commands.length === 0
       ? []
-      : ['Restart these. One that reads its files again by itself needs that only after a replaced login:']),
+      : ['Restarts that are due. A process that reads its files again needs one only after a replaced login:']),
     ...firstOf(commands, maxRows, (some) => indented(some)),
   ];
 }
@@ -129,7 +130,7 @@ function refusalLines({ refused, since, mode }: ClientsReport, context: Context)
   // A client that has been repaired often leaves only the address of its former Pod, so those come last.
   const named = refused.toSorted((a, b) => Number(isStranger(a)) - Number(isStranger(b)));
   const groups = [...Map.groupBy(named, ({ message, action }) => `${message} ${action}`).values()];
-  const unlogged = `etcd does not log a client that a NetworkPolicy or a wrong address keeps away, ${mode === 'Disabled' ? 'one that tries https' : "one that hangs up because it rejects the members' certificate"}, or a denied read.`;
+  const unlogged = `Not in the logs: a client that a NetworkPolicy or a wrong address keeps away, ${mode === 'Disabled' ? 'one that tries https' : 'one that hangs up without a TLS alert'}, and a denied read.${refused.length === 0 ? '' : ' After a repair, --since=1m leaves out the earlier refusals.'}`;
   return [
     heading,
     ...(refused.length === 0 ? ['  Nobody, in the logs that were read.'] : []),
@@ -158,10 +159,10 @@ function groupLines(group: readonly RefusedClient[], context: Context): readonly
 function clientName({ pods, address = '', node, user }: RefusedClient): string {
   if (user === '') return 'A client without a user';
   if (user !== undefined)
-    return `User ${quoteIfUnusual(user)}${pods.length === 0 ? '' : ` (its Secret is in ${formatShortList(pods, 2)})`}`;
+    return `User ${quoteIfUnusual(user)}${pods.length === 0 ? '' : ` (its Secret is mounted by ${formatShortList(pods, 2)})`}`;
   if (pods.length > 0) return `Pod ${pods.join()} (${address})`;
   if (node !== undefined) return `${address} (node ${node}: a Pod with hostNetwork, or a client from outside)`;
   return /^(127\.|::1$)/.test(address)
     ? `${address} (a port-forward, or a process in the member's Pod)`
-    : `${address} (no Pod that was read: it has gone, or is elsewhere)`;
+    : `${address} (a Pod that has gone, or an unknown client)`;
 }

@@ -246,6 +246,10 @@ const tenantPod = podOf('blog/web', '10.0.1.1', -1, {
   spec: { volumes: [{ name: 'tls', secret: { secretName: 'web-etcd' } }] },
 });
 const withAuth = clusterWith({ auth: { enabled: true } }, { auth: { enabled: true } });
+const withSharedUser = clusterWith(
+  { auth: { enabled: true, users: [{ name: 'client', roles: ['root'] }] } },
+  { auth: { enabled: true } },
+);
 
 describe('a refused client', () => {
   test('is counted over all members, with the Secret, the folder and the restart of its Pod', async () => {
@@ -264,7 +268,8 @@ describe('a refused client', () => {
   test.each([
     ['prod/a', clusterWith(), 'Mount the Secret shop-client-tls'],
     ['blog/a', clusterWith(), 'kubectl create secret generic prod-shop-client-tls -n blog'],
-    ['prod/a', withAuth, 'Mount the Secret of a new EtcdUser in the namespace prod'],
+    ['prod/a', withAuth, 'create an EtcdUser in the namespace prod'],
+    ['prod/a', withSharedUser, 'Mount the Secret shop-client-tls'],
   ])('in %s without a Secret is told which one it can get', async (key, cluster, words) => {
     const logs = { [first]: [rejected('10.0.0.7', errors.http)] };
     const { refused } = await clients({ cluster, pods: [podOf(key, '10.0.0.7', -1, withoutSecret)], logs });
@@ -325,7 +330,7 @@ describe('a refused client', () => {
     ];
     const { refused } = await clients({
       cluster: withAuth,
-      pods: [podOf('prod/a', '')],
+      pods: [podOf('prod/a', ''), podOf('prod/later', '', 0)],
       logs: { [first]: lines, [second]: lines },
     });
     expect(refused).toMatchObject([
@@ -354,7 +359,7 @@ describe('what it has not read', () => {
   test.each([
     [/^logs/, /The log of shop-.*Unknown: no log|Unknown: no log[^]*The log of shop-/],
     [/v1\/pods/, /Pod blog\/web-[^]*The Pods of all namespaces: you cannot list them/],
-    [/\/pods/, /10\.0\.1\.1 \(no Pod[^]*namespace prod: you cannot[^]*The Pods of blog/],
+    [/\/pods/, /10\.0\.1\.1 \(a Pod[^]*namespace prod: you cannot[^]*The Pods of blog/],
     [/raw.*etcdusers/, /The EtcdUsers of other namespaces: you cannot/],
   ])('is named if Kubernetes refuses %s', async (refuses, words) => {
     const { screen } = await clients({ users: [tenant], pods: [tenantPod], logs, refuses });

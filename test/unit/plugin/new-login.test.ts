@@ -2,6 +2,12 @@
 import { expect, test } from '@jest/globals';
 import { newLoginConsequence } from '../../../src/plugin/consequences.ts';
 
+test('a second replacement says that it ends the hour of the first', () => {
+  const spec = { cluster: { name: 'shop' } };
+  const status = { observedGeneration: 1, formerLoginEndTime: '2026-01-01T01:00:00Z' };
+  expect(newLoginConsequence({ spec, status }).warning).toContain('ends at once');
+});
+
 test.each([
   ['Certificate', {}, 'one more hour'],
   ['Password', {}, 'one more hour'],
