@@ -4,13 +4,18 @@ import type { EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
 import { parseTimeMs, rfc3339 } from '../../../../values/time.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { accountsInEtcd } from './accounts.ts';
+import { isAuthOn } from './auth.ts';
 
 /**
  * The other namespaces whose EtcdUsers have an account in this cluster. From the grants ConfigMap, and from etcd:
  * somebody can have deleted the ConfigMap.
  */
 export function namespacesOfTenants(o: Observed): readonly string[] {
-  const accounts = [...(o.grants?.notes?.grants ?? []), ...accountsInEtcd(o)];
+  // A grant is recorded before it is given, and none is given until authentication is on.
+  const granted = (o.grants?.notes?.grants ?? []).filter(
+    ({ given, earlier }) => isAuthOn(o) || (given ?? earlier) !== undefined,
+  );
+  const accounts = [...granted, ...accountsInEtcd(o)];
   return [...new Set(accounts.map(({ namespace }) => namespace))]
     .filter((namespace) => namespace !== o.cluster.metadata?.namespace)
     .sort();

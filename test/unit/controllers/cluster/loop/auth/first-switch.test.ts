@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { clientUserAdvice } from '../../../../../../src/crd/helpers/client-user.ts';
 import { reasons } from '../../../../../../src/crd/reasons.ts';
 import { messages } from '../../../../../../src/crd/schema/messages.ts';
+import { addUser } from '../../../../../support/loop/accounts.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../../support/loop/certificates.ts';
 import { createCluster, deleteCluster, editSpec, isGone } from '../../../../../support/loop/lifecycle.ts';
 import { reconcileUntil, untilSettled, type Reconciler } from '../../../../../support/loop/loop-end.ts';
@@ -59,6 +60,14 @@ test.each([
   await reconcileUntil(env, operator, () => isAuthEnabled(env));
   expect(await authEntriesIn(env)).toEqual(entries);
   await untilSettled(env, operator);
+});
+
+test('it also waits if the same edit delegates keys to a namespace that has an EtcdUser', async () => {
+  await running();
+  await addUser(env, 'team-a/app');
+  await stall({ auth: { ...auth, delegations: [{ namespaces: ['team-a'], prefix: '/apps/{namespace}/' }] } });
+  for (let n = 0; n < 10; n += 1) await operator.pass().then(() => env.moves());
+  expect([await isAuthEnabled(env), (await env.cluster()).status?.tenants]).toEqual([false, undefined]);
 });
 
 test('it also waits if the same edit ends the demand for certificates', async () => {
