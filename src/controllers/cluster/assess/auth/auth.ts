@@ -1,6 +1,7 @@
 // What differs between the users of etcd and those of the spec. The operator adds what is missing, and removes only
 // what it manages: what the spec has listed, whoever created it. Pure.
 import { startsFromBackup } from '../../../../crd/helpers/from-backup.ts';
+import { inheritsCredentials } from '../../../../crd/helpers/kept-credentials.ts';
 import { clientTLSModeOf } from '../../../../crd/helpers/tls-modes.ts';
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import {
@@ -82,12 +83,13 @@ function inheritedEntries({ cluster, authNotes }: AuthStateInputs, clusterID: st
 
 /**
  * The managed entries by etcd's copy of their list, which outlasts the auth ConfigMap. The list of another etcd cluster
- * counts only after `bootstrap.fromBackup`. Only there the spec is known to describe the same cluster, so that a
- * missing entry was removed on purpose.
+ * counts only after a restore of the cluster's own backups. Only there the spec is known to describe the same cluster,
+ * so that a missing entry was removed on purpose, and only there the certificates of its users still pass TLS.
  */
 function recoveredEntries(o: AuthStateInputs): readonly AuthEntry[] {
   const { spec, status: { bootstrap, recoveries = [] } = {} } = o.cluster;
-  const isRecovered = startsFromBackup(spec) && bootstrap?.restore !== undefined && recoveries.length === 0;
+  const isOwn = startsFromBackup(spec) || inheritsCredentials(o.cluster) === true;
+  const isRecovered = isOwn && bootstrap?.restore !== undefined && recoveries.length === 0;
   if (spec.auth === undefined) return [];
   const listed = isRecovered ? readManagedList(o) : readOwnManagedList(o);
   return listed.filter((entry) => !('user' in entry && entry.user === operatorUser));
