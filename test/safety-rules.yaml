@@ -21,6 +21,7 @@ test/unit/controllers/cluster/loop/tls/kept-client-ca.test.ts:
   - a cluster with other data trusts no leftover CA, also after its source has changed
   - a leftover CA is not dropped while the user can still choose or correct the source
   - a supplied CA is never dropped
+  - a kept CA without its note about tenants counts as one that they have had
   - a requested rotation goes on after a recovery
 test/unit/controllers/cluster/loop/tls/changed-secrets.test.ts:
   - no advice deletes a key that members trust, or a Secret that the spec names

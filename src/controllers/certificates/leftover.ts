@@ -21,7 +21,7 @@ export const ownCAMarkOf = ({ metadata }: Secret, digest: string): string => `${
  * Whether the operator has created the issuing CA in this very Secret. Any other one is supplied. Without the mark, the
  * evidence is the name of the CA, and that it is no older than its Secret.
  */
-function hasOwnCA(secret: Secret): boolean {
+export function hasOwnCA(secret: Secret): boolean {
   const { annotations: noted = {}, creationTimestamp = '' } = secret.metadata ?? {};
   const ca = certificateFacts(secretFieldText(secret.data, 'tls.crt'));
   if (ca === undefined) return false;

@@ -2,10 +2,12 @@
 // Danger avoided: somebody follows the advice, and deletes a key that members trust, or a Secret that the spec names.
 import { annotations } from '../../crd/labels.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import { tlsNames } from '../../crd/tls-names.ts';
 import type { Secret } from '../../kube/objects.ts';
 import { isOwnCA } from '../../pki/authority.ts';
 import { firstCertificateOf, isSignedByCA, splitPEMCertificates, certificateFacts } from '../../pki/certificate.ts';
 import { secretFieldText } from '../../pki/secret-data.ts';
+import { hasOwnCA } from './leftover.ts';
 import type { StoredCertificates } from './stored.ts';
 
 /** Whether any field of the spec has this name, such as that of an issuer, a trusted CA or a password. */
@@ -14,7 +16,7 @@ const isNamedInSpec = ({ spec }: EtcdCluster, object: string): boolean =>
 
 /**
  * Leaves out the Secrets that a tool has written again without their metadata, so that the operator takes them back.
- * They have a CA that members trust, or a certificate that the operator has issued with one. `trusted`: as PEM.
+ * They have a CA that members trust or that the operator has created, or a certificate that it has issued. `trusted`: as PEM.
  */
 export function withoutRewrittenSecrets(
   cluster: EtcdCluster,
@@ -34,14 +36,18 @@ export function withoutRewrittenSecrets(
         (isOwnCA(certificateFacts(ca) ?? { subject: '' }) || secret.metadata?.annotations?.[annotations.writtenAt]),
     );
   const ours = [
-    ...Object.values(authorities).filter(hasTrustedCA),
+    ...Object.values(authorities).filter((secret) => hasTrustedCA(secret) || hasOwnCA(secret)),
     ...Object.values({ ...leaves }).filter((secret) => secret !== undefined && isIssuedHere(secret)),
   ].map((secret) => `Secret/${secret?.metadata?.name ?? ''}`);
   return taken.filter((object) => !ours.includes(object) || isNamedInSpec(cluster, object));
 }
 
 /** `object`: `Kind/name`. */
-export const nameConflictMessage = (cluster: EtcdCluster, object: string): string =>
-  isNamedInSpec(cluster, object)
-    ? `${object} has a name that the operator needs for a Secret of its own. Copy it to another name, and put that name into the spec.`
+export function nameConflictMessage(cluster: EtcdCluster, object: string): string {
+  const { peerAuthority, clientAuthority } = tlsNames(cluster.metadata?.name ?? '');
+  if (isNamedInSpec(cluster, object))
+    return `${object} has a name that the operator needs for a Secret of its own. Copy it to another name, and put that name into the spec.`;
+  return [peerAuthority, clientAuthority].some((name) => object === `Secret/${name}`)
+    ? `${object} lacks the operator's labels. If it has the CA for this cluster, add them: see docs/tls.md#your-own-ca. If it belongs to others, delete it.`
     : `${object} has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.`;
+}

@@ -1,4 +1,5 @@
 // What the status says during a CA rotation: who must reload which file, and by when. Pure.
+import { startTimeInName } from '../../agent/protocol/names.ts';
 import { inheritsCredentials } from '../../crd/helpers/kept-credentials.ts';
 import type { RotationNotice } from '../../crd/helpers/rotation-notice.ts';
 import { etcdClusters, group } from '../../crd/kinds.ts';
@@ -29,34 +30,45 @@ export function rotationNoticeOf(o: ObservedCertificates): RotationNotice | unde
     .flatMap((deadlineOf) => deadlineOf(o) ?? [])
     .toSorted((a, b) => timeOf(a) - timeOf(b));
   if (!sidesInUse(o.cluster).includes('client')) return undefined;
-  if (nearest === undefined) return lostCANotice(o);
+  if (nearest === undefined) return newCANotice(o);
   const reload = { readBefore: rfc3339(nearest.availableAt), deadline: rfc3339(timeOf(nearest)) };
   return { ...(isPostponed(o, nearest) ? rotationHeldNotice(o, nearest) : reloadDueNotice(o, nearest)), reload };
 }
 
-/** How long a recovered cluster says that it has a new CA. The operator cannot see who has restarted. */
-const lostCANoticeMs = 24 * 3_600_000;
+/** How long a cluster says that running applications lack its CA. The operator cannot see who has restarted. */
+const newCANoticeMs = 24 * 3_600_000;
 
-/** The notice of a cluster that continues the data of an earlier one, and has started with a CA of its own. */
-function lostCANotice(o: ObservedCertificates): RotationNotice | undefined {
-  const { metadata, status } = o.cluster;
-  const { issuer } = o.authorities.client;
-  const created = parseTimeMs(metadata?.creationTimestamp ?? '');
-  // After a restore in place, the record is no longer that of the first start.
-  const started =
-    (status?.recoveries ?? []).length > 0 ? created : parseTimeMs(status?.bootstrap?.startTime ?? '') || created;
-  if (inheritsCredentials(o.cluster) !== true || issuer === undefined || o.now >= started + lostCANoticeMs)
-    return undefined;
-  const isFirstCA =
-    createdAt(o, issuer) >= created - clockSkewToleranceMs && createdAt(o, issuer) < started + secretPropagationMs;
-  if (!isFirstCA) return undefined;
+/** The notice if members have begun to use a CA without a time in which applications could load it. */
+function newCANotice(o: ObservedCertificates): RotationNotice | undefined {
+  const { issuer, former } = o.authorities.client;
+  if (issuer === undefined) return undefined;
+  const isShown = former.length > 0 && o.leaves.server?.certificate?.issuer === issuer.subject;
+  const since = isShown ? createdAt(o, issuer) : recoveredWithNewCAAt(o, createdAt(o, issuer));
+  if (since === undefined || o.now >= since + newCANoticeMs) return undefined;
+  const { namespace = '', name = '' } = o.cluster.metadata ?? {};
   return {
     reason: 'CAReloadDue',
-    message:
-      'Applications of the earlier cluster cannot connect until they restart: its CA was lost, so this cluster has a new one.',
-    action: reloadAdvice(o, 'ca.crt', 'Now'),
+    message: `Applications that have read their files before ${rfc3339(createdAt(o, issuer))} cannot connect: the cluster has lost its earlier CA.`,
+    action: `Restart them, also those of EtcdUsers. \`kubectl etcdc clients ${name} -n ${namespace}\` lists their Pods.`,
   };
 }
+
+/** When the cluster has started with the data of an earlier one, if its CA is not that of this data. */
+function recoveredWithNewCAAt({ cluster }: ObservedCertificates, caCreatedAt: number): number | undefined {
+  const { bootstrap, recoveries = [] } = cluster.status ?? {};
+  if (inheritsCredentials(cluster) !== true) return undefined;
+  const created = parseTimeMs(cluster.metadata?.creationTimestamp ?? '');
+  // After a restore in place, the record is no longer that of the first start.
+  const { startTime = '', reached, restoredSnapshot = '' } = (recoveries.length === 0 ? bootstrap : undefined) ?? {};
+  const started = parseTimeMs(startTime) || created;
+  const dataTime = parseTimeMs(reached?.time ?? '') || snapshotTimeOf(restoredSnapshot);
+  const isNewer = caCreatedAt >= created - clockSkewToleranceMs || caCreatedAt > dataTime;
+  return isNewer && caCreatedAt < started + secretPropagationMs ? started : undefined;
+}
+
+/** NaN if the name of the manifest has no time. */
+const snapshotTimeOf = (manifest: string): number =>
+  parseTimeMs(startTimeInName(manifest).replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z.*/, '$1-$2-$3T$4:$5:$6Z'));
 
 /** Whether the user's hold of a CA rotation gives applications more time to reload than they have anyway. */
 const isPostponed = (o: ObservedCertificates, deadline: ReloadDeadline): boolean =>

@@ -25,6 +25,9 @@ export async function observeRestartNeed(
   return stale.find((each) => each !== undefined);
 }
 
+/** How long a kubelet can take to give a member its certificate back, after a canary that has failed. */
+const kubeletSyncMs = 180_000;
+
 const nameOf = ({ metadata }: Pod | Secret): string => metadata?.name ?? '';
 
 const trustedBy = (pod: Pod, side: TlsSide) => parseCertificateBundle(bundlesOf([pod], side).join(''));
@@ -66,11 +69,11 @@ async function staleCertificateOf(
   const { certificate, writtenAt = 0 } = o.leaves[memberLeafName(side)] ?? {};
   const { members: pods, canary } = storedForSide(stored, side);
   const hasOlderPod = pods.some(({ metadata }) => parseTimeMs(metadata?.creationTimestamp ?? '') <= writtenAt);
-  const isDue = (changedAt: number) => timeSince(o.now, writtenAt, changedAt) >= secretPropagationMs;
-  if (certificate === undefined || canary !== undefined || !hasOlderPod || !isDue(0)) return undefined;
+  const isDue = timeSince(o.now, writtenAt) >= secretPropagationMs;
+  if (certificate === undefined || canary !== undefined || !hasOlderPod || !isDue) return undefined;
   const members = (await probeMembersTls(connect, seen, side))
     .filter(({ connection }) => connection.kind === 'Answered' && connection.shows !== certificate.digest)
-    .flatMap(({ name, changedAt }) => (isDue(changedAt) ? [name] : []));
+    .flatMap(({ name, changedAt }) => (timeSince(o.now, changedAt) >= kubeletSyncMs ? [name] : []));
   const secret = nameOf(stored.leaves[memberLeafName(side)] ?? {});
   return members.length === 0 ? undefined : { cause: 'Stale', secret, members };
 }

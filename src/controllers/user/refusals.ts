@@ -63,8 +63,8 @@ function formatRefusal(refusal: AccessRefusal, { user, access }: ObservedUser): 
   return {
     NotDelegated: `No EtcdCluster ${clipText(joinKey(namespace, name))} delegates keys to this namespace. Correct spec.cluster, or ask its owner for an entry in spec.auth.delegations.`,
     ClusterNotFound: `This namespace has no EtcdCluster ${name}. Create it, or correct spec.cluster.name and spec.cluster.namespace.`,
-    ClusterWithoutTLS: `The cluster needs spec.tls.client.mode Require and spec.auth.enabled true. ${clientUserAdvice()}.`,
-    ClusterWithoutAuthentication: `The cluster needs spec.auth.enabled true. ${clientUserAdvice()}.`,
+    ClusterWithoutTLS: `The cluster needs spec.tls.client.mode Require and spec.auth.enabled true. ${clientUserAdvice(name)}.`,
+    ClusterWithoutAuthentication: `The cluster needs spec.auth.enabled true. ${clientUserAdvice(name)}.`,
     PermissionsMissing: 'The user would have no access to any key. Add an entry to spec.permissions.',
     NameNotAllowed: 'Only an EtcdUser in the namespace of the cluster can choose its name in etcd. Remove spec.name.',
     NameReserved: `The cluster needs the name ${clipText(access.user)} for its own logins and certificates. Choose another ${nameFieldOf(user)}.`,

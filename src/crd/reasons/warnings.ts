@@ -197,6 +197,10 @@ export const warningReasons = {
     'A delegated prefix also opens longer names, as /shop opens /shopping/.',
     'End each prefix in `auth.delegations` with a slash.',
   ),
+  PasswordsChanged: warning(
+    'A recovered cluster has not found the password seed of the lost one, so its EtcdUsers have new passwords. The warning lasts a day.',
+    'Restart the applications of these EtcdUsers.',
+  ),
   AuthenticationKept: warning(
     'The spec no longer has `auth`, so its users are gone. Authentication stays on, because former EtcdUsers of other namespaces have certificates that members still accept.',
     'Put `auth` back. Or replace the CA with an EtcdOperation of type RotateCertificates, and then set `auth.enabled` to false.',

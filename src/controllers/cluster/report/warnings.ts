@@ -25,6 +25,7 @@ import { grantWarnings } from '../rules/auth/grants.ts';
 import { isolationWarnings } from '../rules/auth/isolation.report.ts';
 import { lineBreakWarnings, unusablePasswordWarnings } from '../rules/auth/passwords.ts';
 import { revocationWarning } from '../rules/auth/revocation.report.ts';
+import { newSeedWarning } from '../rules/auth/seed.report.ts';
 import { formerTenantsWarning, keptAuthenticationWarning } from '../rules/auth/tenants.ts';
 import { degradedMemberWarnings, slowClusterWarning } from '../rules/degraded/degraded.report.ts';
 import { addressWarnings } from '../rules/network/addresses.report.ts';
@@ -80,6 +81,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   droppedHostUsersWarning,
   policyWarnings,
   grantWarnings,
+  newSeedWarning,
   unusablePasswordWarnings,
   openClientPortWarning,
   openPeerPortWarning,

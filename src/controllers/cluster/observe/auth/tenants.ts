@@ -1,7 +1,6 @@
 // Reads whether an earlier cluster with this name has given certificates of its client CA to other namespaces.
 import { inheritsCredentials } from '../../../../crd/helpers/kept-credentials.ts';
-import { parseTenantsNote } from '../../../../crd/helpers/tenants.ts';
-import { annotations } from '../../../../crd/labels.ts';
+import { tenantsNoteOf } from '../../../../crd/helpers/tenants.ts';
 import { tlsNames } from '../../../../crd/tls-names.ts';
 import { orAbsentOrForbidden } from '../../../../kube/absent.ts';
 import type { Kube } from '../../../../kube/kube.ts';
@@ -21,5 +20,5 @@ export async function observeTenantsNote(
   if (inheritsCredentials(cluster) === false && tenants === undefined) return {};
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const found = await orAbsentOrForbidden(kube.get(secretKind, { namespace, name: tlsNames(name).clientAuthority }));
-  return { tenantsNote: parseTenantsNote(found?.metadata?.annotations?.[annotations.tenants]) };
+  return { tenantsNote: tenantsNoteOf(found) };
 }

@@ -7,6 +7,7 @@ import { grantsConfigMapName, readGrants, passwordSeedKey, type Grants } from '.
 import { labels } from '../../../../crd/labels.ts';
 import type { AuthEntry } from '../../../../etcd/auth.ts';
 import type { ConfigMap, KubeObject, Secret } from '../../../../kube/objects.ts';
+import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 
 /** The EtcdUsers of a cluster, with their accounts in etcd and the grants ConfigMap. */
@@ -48,6 +49,7 @@ export interface EtcdUserFacts {
   /** The count of replacements that the login in the Secret is of. */
   readonly shownReplacements?: number;
   readonly isDeleting?: true;
+  readonly isOlderThanCluster?: true;
 }
 
 /** The role and the users of an account, as read from etcd. */
@@ -73,6 +75,8 @@ export interface StoredGrants extends Grants, OwnedObject {}
 /** The Secret with the seed from which the passwords of EtcdUsers are derived. */
 export interface SeedFacts extends OwnedObject {
   readonly isUsable: boolean;
+  /** Milliseconds since the epoch. */
+  readonly createdAt?: number;
   /** The EtcdCluster that has used it last. Absent if somebody else has written the Secret. */
   readonly clusterUID?: string;
 }
@@ -94,8 +98,11 @@ export function etcdUserFacts(user: EtcdUser, cluster: EtcdCluster, notes?: Gran
     username,
     shownReplacements: secret?.replacements,
     isDeleting,
+    isOlderThanCluster: createdAtOf(user) < createdAtOf(cluster) || undefined,
   });
 }
+
+const createdAtOf = ({ metadata }: KubeObject): number => parseTimeMs(metadata?.creationTimestamp ?? '');
 
 const ownershipOf = ({ metadata }: KubeObject): OwnedObject => ({
   uid: metadata?.uid ?? '',
@@ -115,6 +122,7 @@ export const seedFacts = (secret: Secret): SeedFacts =>
   withoutUndefined<SeedFacts>({
     ...ownershipOf(secret),
     isUsable: (secret.data?.[passwordSeedKey] ?? '').length >= minSeedLength,
+    createdAt: createdAtOf(secret) || undefined,
     clusterUID: secret.metadata?.labels?.[labels.clusterUID],
   });
 

@@ -3,7 +3,7 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { etcdUsers } from '../../../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../../../src/errors.ts';
-import { podKind } from '../../../../../../src/kube/objects.ts';
+import { podKind, secretKind } from '../../../../../../src/kube/objects.ts';
 import { fromSnapshot } from '../../../../../support/builders/from-snapshot.ts';
 import type { LogEntry } from '../../../../../support/fakes/raft-log.ts';
 import {
@@ -133,6 +133,7 @@ const withPasswordsOnly = { tls: tlsSpec('Require', 'Disabled', { requireCertifi
 
 test.each<[string, (env: TestEnv) => Promise<void>]>([
   ['a recovery', lostAndRecovered],
+  ['a recovery from a named snapshot', (env) => lostAndRecovered(env, { bootstrap: { restore: fromSnapshot } })],
   ['a recovery with three members', (env) => lostAndRecovered(env, { size: 3 })],
   ['a restore in place', restoredInPlace],
 ])(
@@ -167,6 +168,23 @@ test.each<[string, (env: TestEnv) => Promise<void>]>([
     const env = new TestEnv(start);
     await recover(env);
     expect(await usersAtFirstClient(env)).toMatchObject({ isOn: true });
+  },
+  slowMachine,
+);
+
+test(
+  'a recovery without the seed says that the passwords of EtcdUsers have changed',
+  async () => {
+    for (const isLost of [false, true]) {
+      const env = new TestEnv(start);
+      env.kubelet.snapshot = backup;
+      await lostAndRecovered(env);
+      if (isLost) env.others.remove(secretKind, { namespace: 'prod', name: 'shop-password-seed' });
+      await untilSettled(env, loopOf(env));
+      await untilQuiet(env, new TestOperator(env));
+      const reasons = (await env.cluster()).status?.plan?.also?.map(({ reason }) => reason) ?? [];
+      expect(reasons.includes('PasswordsChanged')).toBe(isLost);
+    }
   },
   slowMachine,
 );

@@ -62,6 +62,7 @@ test('with all keys lost, the status names the restart that helps, and no member
   await env.deletePods();
   await restarted.settle();
   expect(await listAll(env, secretKind)).toHaveLength(6);
+  expect(await restarted.warning('CAReloadDue')).toContain('cannot connect');
 });
 
 test('the Secrets of an earlier cluster stall with the restart, also outside of a maintenance window', async () => {

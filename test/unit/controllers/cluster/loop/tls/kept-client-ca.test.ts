@@ -1,6 +1,6 @@
 // The client CA of a cluster with a store outlives it: who gets it, and who gets a new one.
 import { describe, expect, test } from '@jest/globals';
-import { annotations } from '../../../../../../src/crd/labels.ts';
+import { annotations, labels } from '../../../../../../src/crd/labels.ts';
 import { orAbsent } from '../../../../../../src/kube/absent.ts';
 import { configMapKind, secretKind } from '../../../../../../src/kube/objects.ts';
 import { firstCertificateOf } from '../../../../../../src/pki/certificate.ts';
@@ -39,6 +39,7 @@ async function lost(spec: SpecChanges = withPolicy('Never'), before?: (cluster: 
   await cluster.settle();
   const ca = await cluster.fileOf('shop-client-tls', 'ca.crt');
   env.now += hour;
+  env.kubelet.reached = { revision: '4', time: new Date(env.now).toISOString() };
   await before?.(cluster);
   await deleteCluster(env, 'Background');
   await reconcileUntil(env, cluster.operator, () => isGone(env));
@@ -86,6 +87,16 @@ describe('the old CA is used by a cluster that', () => {
     }
   });
 
+  test('finds that Secret without its labels', async () => {
+    const { cluster, env, usesOldCA, create } = await lost();
+    await env.others.patch(secretKind, clientCA, {
+      metadata: { labels: { [labels.managedBy]: null, [labels.clusterUID]: null } },
+    });
+    await create(withPolicy('IfPresent'));
+    await cluster.settle();
+    expect(await usesOldCA()).toEqual(everywhere);
+  });
+
   test('adopts its PVCs', async () => {
     const { cluster, usesOldCA, create, until } = await lost({ ...withPolicy('Never'), ...whenDeleted('Retain') });
     await create(withPolicy('Never'));
@@ -125,12 +136,12 @@ describe('the old CA is used by a cluster that', () => {
 
   test('starts empty, if the user has supplied a copy of that Secret', async () => {
     const { cluster, env, usesOldCA, create } = await lost();
-    const { metadata: { labels = {}, annotations: noted = {} } = {}, data = {} } = await env.others.get(
+    const { metadata: { labels: marks = {}, annotations: noted = {} } = {}, data = {} } = await env.others.get(
       secretKind,
       clientCA,
     );
     env.others.remove(secretKind, clientCA);
-    await env.others.create(secretKind, { metadata: { ...clientCA, labels, annotations: noted }, data });
+    await env.others.create(secretKind, { metadata: { ...clientCA, labels: marks, annotations: noted }, data });
     await create(withPolicy('Never'));
     await cluster.settle();
     expect(await usesOldCA()).toEqual(everywhere);
@@ -180,9 +191,25 @@ test('a recovered cluster whose Secrets are lost too says for a day that applica
   env.others.remove(secretKind, clientCA);
   await create(withPolicy('IfPresent'));
   await cluster.settle();
-  expect(await cluster.warning('CAReloadDue')).toContain('until they restart');
+  expect(await cluster.warning('CAReloadDue')).toContain('cannot connect');
   await cluster.settle(25 * hour);
   expect(await cluster.warning('CAReloadDue')).toBeUndefined();
+});
+
+test('so does one whose data is older than the CA that it finds', async () => {
+  const { cluster, env, create } = await lost();
+  env.kubelet.reached = { revision: '4', time: new Date(env.now - 3 * hour).toISOString() };
+  await create(withPolicy('IfPresent'));
+  await cluster.settle();
+  expect(await cluster.warning('CAReloadDue')).toContain('cannot connect');
+});
+
+test('a kept CA that has lost its note about tenants counts as one that they have had', async () => {
+  const { cluster, env, create } = await lost();
+  await env.others.patch(secretKind, clientCA, { metadata: { annotations: { [annotations.tenants]: null } } });
+  await create(withPolicy('IfPresent'));
+  await cluster.settle();
+  expect(await cluster.warning('TenantsHaveAllRights')).toBeDefined();
 });
 
 test('a requested rotation goes on after a recovery', async () => {
