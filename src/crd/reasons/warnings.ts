@@ -198,11 +198,11 @@ export const warningReasons = {
     'End each prefix in `auth.delegations` with a slash.',
   ),
   PasswordsChanged: warning(
-    'A recovered cluster has not found the password seed of the lost one, so its EtcdUsers have new passwords. The warning lasts a day.',
+    'A recovered cluster has not found the password seed of the lost one, so its EtcdUsers have new passwords.',
     'Restart the applications of these EtcdUsers.',
   ),
   AuthenticationKept: warning(
-    'The spec no longer has `auth`, so its users are gone. Authentication stays on, because former EtcdUsers of other namespaces have certificates that members still accept.',
+    'The spec no longer has `auth`, so its users are gone. Authentication stays on, because former tenants still have certificates.',
     'Put `auth` back. Or replace the CA with an EtcdOperation of type RotateCertificates, and then set `auth.enabled` to false.',
   ),
   TenantsHaveAllRights: warning(
