@@ -55,7 +55,7 @@ test('with all keys lost, the status names the restart that helps, and no member
   for (const secret of await listAll(env, secretKind)) env.others.remove(secretKind, nameOf(secret));
   const restarted = new SecuredCluster(env);
   const plan = await stallOf(restarted);
-  for (let n = 0; n < 20; n += 1) await restarted.operator.pass();
+  for (let n = 0; n < 20; n += 1) await restarted.operator.pass().then(() => env.moves());
   expect(await uidsOf(env, podKind)).toEqual(pods);
   const names = (await restarted.pods()).map(({ metadata }) => metadata?.name);
   expect([plan?.reason, commandsIn(plan)]).toEqual(['TLSFailed', [`kubectl -n prod delete pod ${names.join(' ')}`]]);
