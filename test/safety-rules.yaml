@@ -1,6 +1,6 @@
 # Safety rules, below the file of tests that fails without them. Those that simulated clusters prove are in test/simulation/mutants.
 # To add one: remove its condition from the code, see the file fail, and write a line. See docs/proofs.md.
-test/simulation/hostile/search.test.ts:
+test/simulation/hostile/regressions.test.ts:
   - Services and the budget get their labels back, also without a quorum or a Pod
   - objects get their labels back while a restore or the creation holds back other rules
   - a refused act hides no stall of a later rule
