@@ -3,8 +3,8 @@
 import { benchUsage } from './bench/help.mjs';
 
 /**
- * @typedef {'check' | 'generate' | 'test' | 'mutants' | 'robustness' | 'explain' | 'demo' | 'cluster' | 'operator' |
- * 'bench' | 'plugin' | 'release' | 'docs' | 'etcd-versions'} Command
+ * @typedef {'check' | 'generate' | 'test' | 'times' | 'mutants' | 'robustness' | 'explain' | 'demo' | 'cluster' |
+ * 'operator' | 'bench' | 'plugin' | 'release' | 'docs' | 'etcd-versions'} Command
  */
 
 /** For every command that can start the local cluster. */
@@ -29,13 +29,13 @@ const commands = {
     text: `Usage: npm run check [-- --write]
 
 Checks everything that needs neither root nor a cluster. These are format, lint, types, unit tests,
-simulated clusters, and generated files. It leaves out the slow files, which have the level
-extended. Of other long tests it runs a part, unless WORLDS is many or all. The exit code is 1 if
-something fails.
+simulated clusters, and generated files. It runs all quick files and all regression cases. Of the
+slow files and of the cases of long tests it runs a sample, which follows the commit. After a
+failure it prints the command that repeats it, and the exit code is 1.
 
 Options
   --write   rewrite format, generated files, and the screens that tests print to test/fixtures.
-            This also runs the slow files
+            This runs all slow files too
 
 Needs
   Node 26.10+ with npm.
@@ -62,19 +62,19 @@ Examples
     summary: 'check, contract tests with real servers, end-to-end tests on a local cluster',
     text: `Usage: npm test [-- OPTIONS]
 
-Runs \`npm run check\`, and builds missing programs meanwhile. The contract tests follow, with real
-etcd and a real kube-apiserver. Last are the end-to-end tests, on a local three-node Kubernetes.
-The unit tests of the controllers go on beside them, with the lowest priority.
-Tests have a level: core (the default), extended or full.
+Runs \`npm run check\`, and builds missing programs meanwhile. Contract tests follow, with real etcd
+and a real kube-apiserver, and beside them scenarios on a local three-node Kubernetes.
+Tests have a level: smoke (the default), core, extended or full.
 The command asks for and builds only what the chosen tests need. Without root, Linux or Go, it runs
 what it can, and ends by naming what it has skipped. With CI=true, that is a failure.
 After a failure, test/e2e/diagnostics/ has observations, Events and logs.
 With --existing, the command skips tests that need the nodes themselves, and lists them.
 
 Options
-  --extended          also the level extended and more simulated clusters, on the newest
-                      Kubernetes, which Go builds. Contract tests also run on the oldest one
-  --all               all that, the level full, the mutants, and the other versions of Kubernetes.
+  --core              also the level core, on the newest Kubernetes, which Go builds, and every
+                      test that needs no server, with WORLDS=many
+  --extended          also the level extended. Contract tests also run on the oldest Kubernetes
+  --all               also the level full, and the other versions of Kubernetes.
                       A scenario that passes only on a retry fails
   --shard I/N         only part I of N of --all. All parts together are --all
   --only NAME         only tests whose file or name contains NAME, of any level. Can be repeated.
@@ -92,6 +92,20 @@ Examples
   npm test -- --only scale --only drain
   npm test -- --existing --operator-image registry.example.com/etcd-operator:0.6.0 \\
     --writer-image registry.example.com/etcd-writer:0.6.0`,
+  },
+  times: {
+    summary: 'writes the seconds that the last runs have measured into test/times.json',
+    text: `Usage: npm run times
+
+\`npm run check\` and \`npm test\` record how long each test that passes takes. This command copies the
+latest times into test/times.json, and removes those of tests that no longer exist. That table
+decides the shards, the order of the tests, and which files are quick enough for the check.
+
+Needs
+  Node 26.10+ with npm.
+
+Examples
+  npm run check -- --write && npm test -- --all && npm run times`,
   },
   mutants: {
     summary: 'gives the plan one fault after another: simulated clusters must notice each',

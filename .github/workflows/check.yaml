@@ -19,7 +19,7 @@ jobs:
     uses: ./.github/workflows/as-root.yaml
     with:
       name: core
-      command: npm test
+      command: .ci/run
 
   # What the README offers without root: on the oldest Node that it names, and on a Mac.
   portable:

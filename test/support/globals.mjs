@@ -1,4 +1,6 @@
-// For tests that Jest does not load itself: they can import `@jest/globals`, and a test that hangs ends.
+// For tests that Jest does not load itself: they can import `@jest/globals`, a test that hangs ends, and each file is
+// timed.
+import { appendFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { performance } from 'node:perf_hooks';
 
@@ -6,9 +8,23 @@ const names = 'afterAll, afterEach, beforeAll, beforeEach, describe, expect, jes
 const url = `data:text/javascript,export const { ${names} } = globalThis;`;
 
 registerHooks({
-  resolve: (specifier, context, next) =>
-    specifier === '@jest/globals' ? { url, shortCircuit: true } : next(specifier, context),
+  resolve(specifier, context, next) {
+    if (/\.test\.ts\?\d+$/.test(specifier)) timeFile();
+    return specifier === '@jest/globals' ? { url, shortCircuit: true } : next(specifier, context);
+  },
 });
+
+/**
+ * Appends the seconds of the file that is being loaded to the file TEST_TIMES. Jest's own figure leaves out the loading,
+ * and grows with the load of the machine.
+ */
+function timeFile() {
+  const output = process.env['TEST_TIMES'];
+  if (output === undefined) return;
+  const { testPath } = globalThis.expect.getState();
+  const since = now();
+  globalThis.afterAll(() => appendFileSync(output, `${JSON.stringify([testPath, (now() - since) / 1000])}\n`));
+}
 
 /** No time fails a test. Nothing takes so long, also on a slow machine. */
 const hangingMs = 600_000;

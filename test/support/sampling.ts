@@ -1,12 +1,26 @@
-// Samples the cases of slow tests, deterministically. WORLDS=few, the default, runs few of them. WORLDS=many runs a
-// large selection, as `npm test` does with `--extended`, `--all` or `--only`. WORLDS=all runs all.
+// Samples the cases of slow tests. WORLDS=all runs all, and WORLDS=many a large selection that is always the same.
+// WORLDS=few, the default, runs a part of that selection, which differs from commit to commit.
+import { spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
+
+/** What decides the sample of WORLDS=few: the variable SAMPLE_SEED, or else the commit. */
+export const sampleSeed: string = process.env['SAMPLE_SEED'] ?? currentCommit();
+
+/** Empty outside of a repository of Git. */
+function currentCommit(): string {
+  const { status, stdout } = spawnSync('git', ['rev-parse', '--short=9', 'HEAD'], { encoding: 'utf8' });
+  return status === 0 ? stdout.trim() : '';
+}
+
+/** A number that looks random, and is the same for the same text. */
+export const hashOf = (text: string): number => hash('sha256', text, 'buffer').readInt32BE();
 
 /** How many cases the slow tests run, from the environment variable WORLDS: `few`, `many` or `all`. */
 const sampleMode = process.env['WORLDS'] ?? 'few';
 /** Whether the slow tests run every case instead of a sample (WORLDS=all). */
 export const runsAllCases = sampleMode === 'all';
 
-/** Yields a deterministic sample of about one in `many` test cases, or all with WORLDS=all. */
+/** Yields a fixed sample of about one in `many` test cases, or all with WORLDS=all. */
 export function* sampleOneIn<T>(many: number, items: Iterable<T>): Generator<T> {
   const draw = seededRandom(many);
   for (const item of items) if (runsAllCases || draw() < 1 / many) yield item;
@@ -14,7 +28,7 @@ export function* sampleOneIn<T>(many: number, items: Iterable<T>): Generator<T> 
 
 /** Yields all test cases, or with WORLDS=few the first and about one in eight of the others. */
 export function* sampleOf<T>(items: Iterable<T>): Generator<T> {
-  const draw = seededRandom(8);
+  const draw = seededRandom(hashOf(sampleSeed));
   let isFirst = true;
   for (const item of items) {
     if (sampleMode !== 'few' || draw() < 1 / 8 || isFirst) yield item;

@@ -1,7 +1,10 @@
 // The program behind `npm run check`: every step, also after one that failed, each with its time.
-import { checkSteps } from '../testing/check.ts';
+import { staticSteps, unitSteps } from '../testing/check.ts';
+import { rerunCommand } from '../testing/options.ts';
 import { runSteps } from '../testing/stage.ts';
 import { formatSummary } from '../testing/tally.ts';
+import { recordTimes } from '../testing/times.ts';
+import { filesOfCheck, unitTests } from '../testing/unit.ts';
 
 /** The command-line arguments of `npm run check`. */
 const args = process.argv.slice(2);
@@ -14,7 +17,14 @@ if (unknownArgs.length > 0) {
 
 /** Slow tests have snapshots and golden files too, so a rewrite runs them. */
 const write = args.includes('--write');
+const files = unitTests.map(({ file }) => file);
+const [generated, ...others] = staticSteps(write);
+const steps = write
+  ? [generated, ...others, unitSteps(files, write)]
+  : [[...unitSteps(filesOfCheck(files)), ...others, generated]];
 /** The numbers of passed and failed checks over all steps of `npm run check`. */
-const total = await runSteps(checkSteps({ write, extended: write }), (line) => console.log(line));
+const total = await runSteps(steps, (line) => console.log(line));
+recordTimes(total.times);
+if (total.rerun.length > 0) console.log(`To repeat only the failures:\n${rerunCommand({}, total.rerun)}`);
 console.log(formatSummary(total));
 process.exitCode = total.failed === 0 ? 0 : 1;

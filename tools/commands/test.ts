@@ -1,6 +1,7 @@
-// The program behind `npm test`: checks and builds, contract tests, end-to-end tests; also after a test has failed.
+// The program behind `npm test`: checks and builds, then contract tests and scenarios; also after a test has failed.
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../src/errors.ts';
+import { createThrottle, type AcquireSlot } from '../../test/support/e2e/throttle.ts';
 import { ensurePrograms } from '../build/binaries.ts';
 import { buildNames } from '../build/catalog.mjs';
 import { hasPrebuilt } from '../build/conda.mjs';
@@ -8,32 +9,31 @@ import { availableKubernetes, chosenKubernetes, minorOf } from '../build/kuberne
 import { kubernetesRecipe, needsGo, recipeOf, type Recipe } from '../build/recipe.mjs';
 import { checkMachine, machineCapabilities } from '../preflight/machine.mjs';
 import { orRefuse, Refusal } from '../preflight/refusal.mjs';
-import { checkSteps } from '../testing/check.ts';
+import { staticSteps, unitSteps } from '../testing/check.ts';
 import { selectTests, wantedKubernetes, type TestSelection } from '../testing/selection.ts';
 import { contractTests } from '../testing/contract.ts';
 import { runE2e } from '../testing/e2e.ts';
-import { runMutants } from '../testing/mutants.ts';
-import { parseTestOptions, rerunCommand, type TestOptions } from '../testing/options.ts';
-import { runJest } from '../testing/programs.ts';
+import { levelOf, parseTestOptions, rerunCommand, type TestOptions } from '../testing/options.ts';
+import { jestSteps, runProgram } from '../testing/programs.ts';
 import { formatSkipped, type Capabilities, type SkippedTest } from '../testing/requirements.ts';
 import { schedule } from '../testing/schedule.ts';
 import { runSteps, type Step, type StepResult, type Steps } from '../testing/stage.ts';
 import { formatSummary } from '../testing/tally.ts';
 import { testID } from '../testing/test-list.ts';
-import { unitTests } from '../testing/unit.ts';
+import { recordTimes } from '../testing/times.ts';
 
 const printLine = (line: string) => console.log(line);
 // The end of a parent that reads our lines must not hide how it ended.
 process.stdout.on('error', () => undefined);
 /** The parsed command line of `npm test`. */
 const options = parseArgsOrExit(process.argv.slice(2));
-/** Whether the run has the unit tests of the level `extended`, and more cases of slow tests. */
-const isThorough = options.all === true || options.extended === true || options.only !== undefined;
 // Jest inherits the variable. Without it, slow tests run few of their cases: see test/support/sampling.ts.
-if (isThorough) process.env['WORLDS'] ??= 'many';
+if (levelOf(options) !== 'smoke' || options.only !== undefined) process.env['WORLDS'] ??= 'many';
 const { steps: chosenSteps, skipped } = await orRefuse(() => prepare(options));
 /** The numbers of passed and failed tests over all steps of `npm test`. */
 const stepCounts = await runSteps(chosenSteps, printLine);
+// Scenarios take other times on other clusters.
+if (options.profile === undefined && options.existing === undefined) recordTimes(stepCounts.times);
 formatSkipped(skipped).forEach(printLine);
 /**
  * The final numbers of passed and failed tests. In CI a skipped test counts as failed: CI must not pass with fewer
@@ -59,7 +59,7 @@ async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: r
   process.env['ETCD_OPERATOR_KUBERNETES'] = wantedKubernetes(options);
   const machine = capabilities();
   const choice = selectTests(options, await contractTests(), machine);
-  const unknown = choice.unmatched.find((name) => unitTestsWith([name]).length === 0);
+  const [unknown] = choice.unmatched;
   if (unknown !== undefined) throw new Refusal(`no test has "${unknown}" in its file or name`);
   const wanted = choice.repeats.map(({ version }) => version);
   const available = availableKubernetes(machine.micromamba).filter(
@@ -103,53 +103,52 @@ function stepsOf(
   others: readonly string[],
   recipes: readonly Recipe[],
 ): Steps {
-  const mutants: Step = { name: 'mutants', run: () => runMutants({}, printLine) };
+  const mutants: Step = {
+    name: 'mutants',
+    background: true,
+    run: () => runProgram('tools/commands/mutants.ts', [], { lowPriority: true }),
+  };
   const isChosen = ({ name }: Step) => choice.steps.includes(name);
-  const named = jestSteps('files', unitTestsWith(options.only ?? []), (file) => file);
+  const checks = [...unitSteps(choice.unitFiles), ...[mutants, ...staticSteps()].filter(isChosen)];
+  const throttle = createThrottle();
   const tests = choice.scenarios.map(({ name }) => testID('e2e', name));
-  const e2e = tests.length === 0 ? [] : [{ name: 'e2e', tests, run: () => runE2e(options, choice, printLine) }];
-  const checks = checkSteps({ extended: isThorough }).flat().filter(isChosen);
-  const later = [[mutants].filter(isChosen), named, contractSteps(choice, others), e2e];
-  return schedule({ checks, build: () => build(recipes, choice), later }, options);
+  const run = () => runE2e(options, choice, printLine, throttle);
+  const withServers = [
+    ...contractSteps(choice, others).map((step) => withSlot(step, throttle)),
+    ...(tests.length === 0 ? [] : [{ name: 'e2e', tests, run }]),
+  ];
+  return schedule({ checks, build: () => build(recipes, choice), withServers });
 }
+
+/** The step holds a slot as a scenario does, so scenarios start beside it only while it leaves the CPUs idle. */
+const withSlot = (step: Step, acquireSlot: AcquireSlot): Step => ({
+  ...step,
+  async run() {
+    using _ = await acquireSlot();
+    return await step.run();
+  },
+});
 
 /**
  * The contract tests: one version of Kubernetes after another, beside the files that need none. Those mostly wait for
  * etcd, and API servers mostly work.
  */
 function contractSteps({ files, ofKubernetes, repeats }: TestSelection, others: readonly string[]): Step[] {
+  const args = ['--maxWorkers=3'];
   const without = files.filter((file) => !ofKubernetes.includes(file));
-  const idIn = (stage: string) => (name: string) => testID(stage, name);
-  const onChosen = jestSteps(`on ${minorOf(chosenKubernetes())}`, ofKubernetes, idIn('contract'));
+  const onChosen = jestSteps(`on ${minorOf(chosenKubernetes())}`, 'contract', ofKubernetes, { args });
   const onOthers = repeats
     .filter(({ version }) => others.includes(version))
     .flatMap(({ version, files }) =>
-      jestSteps(`on ${minorOf(version)}`, files, idIn(minorOf(version)), { ETCD_OPERATOR_KUBERNETES: version }),
+      jestSteps(`on ${minorOf(version)}`, minorOf(version), files, {
+        args,
+        env: { ETCD_OPERATOR_KUBERNETES: version },
+      }),
     );
   return [
-    ...jestSteps('contract', without, idIn('contract')),
+    ...jestSteps('contract', 'contract', without, { args }),
     ...[...onChosen, ...onOthers].map((step) => ({ ...step, concurrencyGroup: 'kubernetes' })),
   ];
-}
-
-/** The step that runs these files. None without files: Jest would then run all tests. */
-function jestSteps(
-  name: string,
-  files: readonly string[],
-  idOf: (file: string) => string,
-  env: NodeJS.ProcessEnv = {},
-): Step[] {
-  const run = async () => {
-    const { rerun = [], ...result } = await runJest(files, { args: ['--maxWorkers=3', '--runTestsByPath'], env });
-    return { ...result, rerun: rerun.map(idOf) };
-  };
-  return files.length === 0 ? [] : [{ name, run, tests: files.map(idOf) }];
-}
-
-/** The files of unit tests and simulations whose path contains one of these names. */
-function unitTestsWith(names: readonly string[]): readonly string[] {
-  const files = unitTests().map(({ file }) => file);
-  return files.filter((file) => names.some((name) => file.includes(name.toLowerCase())));
 }
 
 /** Parses the arguments of `npm test`. Prints the error and exits with 2 if one is invalid. */

@@ -1,43 +1,40 @@
 // The steps that need neither root nor a cluster.
 import { outdatedFiles, rewriteOutdatedFiles } from '../generate/outdated.ts';
-import { runJest, runProgram, type JestOptions } from './programs.ts';
-import type { Step, StepResult, Steps } from './stage.ts';
-import { unitTests, type UnitTest } from './unit.ts';
+import { jestSteps, runProgram, type JestOptions } from './programs.ts';
+import type { Step, StepResult } from './stage.ts';
+import { unitTests } from './unit.ts';
 
 /** The advice that is printed when the formatting is wrong. */
 const rewriteHint = 'To rewrite what can be: npm run check -- --write';
 
-export interface CheckOptions {
-  /** Bad formatting and outdated files are rewritten first. */
-  readonly write?: boolean;
-  /** Also the unit tests of the level `extended`. */
-  readonly extended?: boolean;
+/** The steps of `npm run check` that run no tests. With `write`, they rewrite bad formatting and outdated files. */
+export function staticSteps(write = false): readonly [generated: Step, ...others: Step[]] {
+  const program = (name: string, script: string, args: readonly string[], advice = ''): Step => ({
+    name,
+    run: () => runProgram(`node_modules/${script}`, args, { advice }),
+  });
+  return [
+    { name: 'generated', run: () => checkGenerated(write) },
+    program('format', 'oxfmt/bin/oxfmt', [write ? '--write' : '--check'], rewriteHint),
+    program('lint', 'oxlint/bin/oxlint', ['--deny-warnings'], 'No comment may silence a rule.'),
+    program('types', 'typescript/bin/tsc', tscArgs),
+  ];
 }
 
-/** The steps of `npm run check`. */
-export function checkSteps({ write = false, extended = false }: CheckOptions = {}): Steps {
-  const filesOf = (name: UnitTest['step']) =>
-    unitTests().flatMap(({ file, step, isExtended }) => (step === name && (extended || !isExtended) ? file : []));
-  const generated: Step = { name: 'generated', run: () => checkGenerated(write) };
-  const others: readonly Step[] = [
-    { name: 'format', run: () => runProgram('oxfmt/bin/oxfmt', [write ? '--write' : '--check'], rewriteHint) },
-    { name: 'lint', run: () => runProgram('oxlint/bin/oxlint', ['--deny-warnings'], 'No comment may silence a rule.') },
-    { name: 'types', run: () => runProgram('typescript/bin/tsc', tscArgs, '') },
-    { name: 'unit', run: () => runJest(filesOf('unit'), jestOptions(write)) },
-    {
-      name: 'controllers',
-      background: true,
-      run: () => runJest(filesOf('controllers'), { ...jestOptions(write), lowPriority: true }),
-    },
-  ];
-  return write ? [generated, ...others] : [generated, others];
+/** The steps that run these files of unit tests and simulations. */
+export function unitSteps(files: readonly string[], write = false): readonly Step[] {
+  const chosen = unitTests.filter(({ file }) => files.includes(file));
+  return (['unit', 'controllers'] as const).flatMap((name) => {
+    const own = chosen.filter(({ step }) => step === name).map(({ file }) => file);
+    const background = name === 'controllers';
+    const steps = jestSteps(name, 'unit', own, { ...jestOptions(write), lowPriority: background });
+    return steps.map((step) => ({ ...step, background }));
+  });
 }
 
 /** With `write`, Jest updates snapshots and the golden files in test/fixtures, which only a test run can produce. */
 const jestOptions = (write: boolean): JestOptions =>
-  write
-    ? { args: ['--updateSnapshot', '--runTestsByPath'], env: { UPDATE_GOLDEN: '1' } }
-    : { args: ['--ci', '--runTestsByPath'] };
+  write ? { args: ['--updateSnapshot'], env: { UPDATE_GOLDEN: '1' } } : { args: ['--ci'] };
 
 /** Only what has changed is checked again. One checker, because each further one resolves the same types again. */
 const tscArgs = [

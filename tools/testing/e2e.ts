@@ -1,7 +1,7 @@
 // The end-to-end stage: starts the test environments, runs the scenarios in their groups, and reports a line for each
 // and the count.
 import { scenarioAttemptOn } from '../../test/support/e2e/attempt.ts';
-import { createStaggeredThrottle, createThrottle } from '../../test/support/e2e/throttle.ts';
+import { createStaggeredThrottle, createThrottle, type AcquireSlot } from '../../test/support/e2e/throttle.ts';
 import { namespacedFirst, runScenarios, disruptiveFirst, type ScenarioVerdict } from '../../test/support/e2e/runner.ts';
 import type { IsolationGroup, Scenario } from '../../test/support/e2e/scenario.ts';
 import { scaleDeadlines } from '../../test/support/e2e/wait.ts';
@@ -13,23 +13,29 @@ import type { TestSelection } from './selection.ts';
 import type { TestOptions } from './options.ts';
 import { indent, type StepResult } from './stage.ts';
 import { testID } from './test-list.ts';
+import { longestFirst } from './times.ts';
 
 /** A callback that prints one line of progress. */
 type Report = (line: string) => void;
 /** The end-to-end scenarios selected for a test run, and the binaries that they need. */
 type ChosenScenarios = Pick<TestSelection, 'scenarios' | 'builds'>;
 /** Scenarios that share their clusters. */
-type Batch = ChosenScenarios & { readonly ipFamily: IPFamily };
+type Batch = ChosenScenarios & { readonly ipFamily: IPFamily; readonly throttle: AcquireSlot };
 
 const cloudDeadlineFactor = 3;
 
 /** Runs the chosen scenarios. One that could not start counts as failed. */
-export async function runE2e(options: TestOptions, choice: ChosenScenarios, log: Report): Promise<StepResult> {
+export async function runE2e(
+  options: TestOptions,
+  choice: ChosenScenarios,
+  log: Report,
+  throttle = createThrottle(),
+): Promise<StepResult> {
   const verdicts: ScenarioVerdict[] = [];
   const problems: string[] = [];
   if (options.profile === 'cloud') scaleDeadlines(cloudDeadlineFactor);
   for (const [ipFamily, scenarios] of byIPFamily(choice.scenarios)) {
-    const batch = { builds: choice.builds, scenarios, ipFamily };
+    const batch = { builds: choice.builds, scenarios, ipFamily, throttle };
     await runOnClusters(options, batch, verdicts, log).catch((error: unknown) => problems.push(formatError(error)));
   }
   return e2eResult(options, choice.scenarios, verdicts, problems.join('\n'));
@@ -59,6 +65,9 @@ export function e2eResult(
     failed: Math.max(failed.length, problem ? 1 : 0),
     details: lines.join('\n'),
     rerun: failed.map(({ name }) => testID('e2e', name)),
+    times: Object.fromEntries(
+      passed.filter((one) => !one.flaky).map(({ name, seconds }) => [testID('e2e', name), seconds]),
+    ),
   };
 }
 
@@ -74,11 +83,11 @@ async function runOnClusters(
 ): Promise<void> {
   await using envs = new AsyncDisposableStack();
   const running: Promise<unknown>[] = [];
-  const waiting = [...batch.scenarios];
+  // The table does not have the times of the profile, whose list has its own order.
   const pace =
     options.profile === 'cloud'
-      ? { turn: createStaggeredThrottle(), namespacedAtOnce: waiting.length }
-      : { turn: createThrottle() };
+      ? { waiting: [...batch.scenarios], turn: createStaggeredThrottle(), namespacedAtOnce: batch.scenarios.length }
+      : { waiting: longestFirst(batch.scenarios, ({ name }) => testID('e2e', name)), turn: batch.throttle };
   const onVerdict = (verdict: ScenarioVerdict) => {
     verdicts.push(verdict);
     log(formatVerdict(verdict));
@@ -87,7 +96,7 @@ async function runOnClusters(
     for (const [index, order] of groupOrdersFor(options, batch.scenarios).entries()) {
       const env = envs.use(await envFor(options, batch, index + 1, log));
       const attempt = scenarioAttemptOn(env, (scenario, details) => log(`       ${scenario}: ${details}`));
-      running.push(runScenarios({ waiting, order, ...pace, attempt, onVerdict }));
+      running.push(runScenarios({ order, ...pace, attempt, onVerdict }));
     }
   } finally {
     // What runs is not to lose its environment because another could not be had.

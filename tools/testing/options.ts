@@ -1,6 +1,8 @@
 // The options of `npm test`.
 import { parseArgs } from 'node:util';
 import { shellQuote } from '../../src/values/shell-word.ts';
+import type { TestLevel } from '../../test/support/e2e/scenario.ts';
+import { sampleSeed } from '../../test/support/sampling.ts';
 import { isProfile, unknownProfileMessage, type Profile } from '../cluster/profiles.ts';
 import { existingImages, existingOptions, type ExistingClusterImages } from '../existing-images.ts';
 
@@ -10,7 +12,9 @@ export interface TestOptions {
   readonly only?: readonly string[] | undefined;
   /** Only this part of all tests. `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly count: number } | undefined;
-  /** Those of the level `extended` as well. */
+  /** Those of the level `core` as well, and all that need no server. */
+  readonly core?: boolean | undefined;
+  /** Those of the levels `core` and `extended` as well. */
   readonly extended?: boolean | undefined;
   /** Those of every level. */
   readonly all?: boolean | undefined;
@@ -24,6 +28,7 @@ export interface TestOptions {
 const options = {
   only: { type: 'string', multiple: true },
   shard: { type: 'string' },
+  core: { type: 'boolean' },
   extended: { type: 'boolean' },
   all: { type: 'boolean' },
   profile: { type: 'string' },
@@ -41,6 +46,7 @@ export function parseTestOptions(args: readonly string[]): TestOptions {
   return {
     only,
     shard,
+    core: values.core,
     extended: values.extended,
     all,
     existing: existingImages(values),
@@ -52,7 +58,7 @@ function parseProfile(values: { readonly profile?: string }): Profile | undefine
   const { profile } = values;
   if (profile === undefined) return undefined;
   if (!isProfile(profile)) throw new Error(unknownProfileMessage(profile));
-  const other = ['shard', 'extended', 'all', 'existing'].find((name) => name in values);
+  const other = ['shard', 'core', 'extended', 'all', 'existing'].find((name) => name in values);
   if (other !== undefined) throw new Error(`Give only one of --profile and --${other}`);
   return profile;
 }
@@ -63,13 +69,31 @@ function parseShard(text: string): TestOptions['shard'] {
   return { index, count };
 }
 
-/** The command that runs only these tests again, as strictly and on the same kind of cluster. */
-export function rerunCommand({ all, extended, existing, profile }: TestOptions, tests: readonly string[]): string {
-  const flags = Object.entries({ all, extended, existing }).flatMap(([name, value]) => (value ? [`--${name}`] : []));
+/** The highest level of tests that a run takes without `--only`. */
+export function levelOf({ core, extended, all }: TestOptions): TestLevel {
+  if (all === true) return 'full';
+  if (extended === true) return 'extended';
+  return core === true ? 'core' : 'smoke';
+}
+
+/** The command that runs only these tests again: with the same cases, as strictly, and on the same kind of cluster. */
+export function rerunCommand(
+  { all, extended, core, existing, profile }: TestOptions,
+  tests: readonly string[],
+  worlds = process.env['WORLDS'] ?? 'few',
+): string {
+  const sample = worlds === 'few' ? [`SAMPLE_SEED=${shellQuote(sampleSeed)}`] : [];
+  const hasSample = tests.some((id) => id.endsWith('.test.ts'));
+  const variables = hasSample ? [`WORLDS=${worlds}`, ...sample] : [];
+  const flags = Object.entries({ all, extended, core, existing }).flatMap(([name, value]) =>
+    value ? [`--${name}`] : [],
+  );
   if (profile !== undefined) flags.push('--profile', profile);
   const images = (['operator', 'writer', 'etcd'] as const).flatMap((name) => {
     const image = existing?.[name];
     return image === undefined ? [] : [`--${name}-image`, shellQuote(image)];
   });
-  return ['npm test --', ...flags, ...images, ...tests.map((test) => `--only ${shellQuote(test)}`)].join(' ');
+  return [...variables, 'npm test --', ...flags, ...images, ...tests.map((test) => `--only ${shellQuote(test)}`)].join(
+    ' ',
+  );
 }

@@ -1,22 +1,20 @@
 // Which steps of `npm test` run at the same time. Pure.
-import type { TestOptions } from './options.ts';
 import { testsOf, type Step, type Steps } from './stage.ts';
 
 export interface ChosenSteps {
-  /** Those of `npm run check`. They need no programs. */
+  /** They need no programs. */
   readonly checks: readonly Step[];
-  /** Builds the programs of the later steps. */
+  /** Builds the programs of the other steps. */
   readonly build: Step['run'];
-  readonly later: Steps;
+  readonly withServers: readonly Step[];
 }
 
 /**
- * The builds run beside the checks. A check in the background goes on beside the later steps, and uses the CPU while
- * they wait. With `--all` it does not, because scenarios of the level `full` measure the machine's load and latency.
+ * The builds run beside the checks, and then all steps with servers start. A check in the background goes on beside
+ * them, and uses the CPU while they wait.
  */
-export function schedule({ checks, build, later }: ChosenSteps, { all }: TestOptions): Steps {
-  const tests = later.flat().flatMap(testsOf);
+export function schedule({ checks, build, withServers }: ChosenSteps): Steps {
+  const tests = withServers.flatMap(testsOf);
   const builds = tests.length === 0 ? [] : [{ name: 'builds', run: build, required: true, tests }];
-  const first = all === true ? checks.map((step) => ({ ...step, background: false })) : checks;
-  return [[...builds, ...first], ...later];
+  return [[...builds, ...checks], withServers];
 }

@@ -3,16 +3,19 @@ import { cloudScenarios, scenarios } from '../../test/e2e/scenarios.ts';
 import type { Scenario } from '../../test/support/e2e/scenario.ts';
 import { buildNames, cloudBuilds, clusterBuilds, versions, type BuildName } from '../build/catalog.mjs';
 import { chosenKubernetes, kubernetesVersions, minorOf } from '../build/kubernetes.mjs';
-import { checkSteps } from './check.ts';
+import { staticSteps } from './check.ts';
 import type { ContractTest } from './contract.ts';
-import type { TestOptions } from './options.ts';
+import { levelOf, type TestOptions } from './options.ts';
 import { skipReason, type Capabilities, type SkippedTest, type TestNeeds } from './requirements.ts';
 import { matches, takeTests, type ListedTest } from './test-list.ts';
+import { filesOfCheck, unitTests } from './unit.ts';
 
-/** The contract tests and scenarios that `npm test` runs, those that it leaves out, and the binaries that they need. */
+/** The tests that `npm test` runs, those that it leaves out, and the binaries that they need. */
 export interface TestSelection {
-  /** The names of the steps of `npm run check`, and `mutants`. */
+  /** The names of the steps of `npm run check` that run no tests, and `mutants`. */
   readonly steps: readonly string[];
+  /** The files of unit tests and simulations. */
+  readonly unitFiles: readonly string[];
   /** The files of contract tests. */
   readonly files: readonly string[];
   readonly scenarios: readonly Scenario[];
@@ -30,7 +33,7 @@ export interface TestSelection {
     readonly files: readonly string[];
     readonly builds: readonly BuildName[];
   }[];
-  /** The values of `--only` that find no step, scenario or contract test. */
+  /** The values of `--only` that find no test. */
   readonly unmatched: readonly string[];
 }
 
@@ -57,6 +60,7 @@ export function selectTests(
   const files = namesIn('contract').filter(runs);
   return {
     steps: namesIn('step'),
+    unitFiles: namesIn('unit'),
     files,
     scenarios: chosen,
     notRun,
@@ -72,7 +76,7 @@ export function selectTests(
   };
 }
 
-/** All scenarios, in the order of their start. With the profile, its own come first, and all have its needs. */
+/** All scenarios. With the profile, its own come first, and all have its needs. */
 function scenariosFor({ profile }: TestOptions): readonly Scenario[] {
   if (profile === undefined) return scenarios;
   return [...cloudScenarios, ...scenarios.filter((each) => !isOfCloud(each))].map(
@@ -86,22 +90,24 @@ function scenariosFor({ profile }: TestOptions): readonly Scenario[] {
 
 const isOfCloud = ({ name }: Scenario): boolean => cloudScenarios.some((each) => each.name === name);
 
-/** The tests that a run with the profile can take: only scenarios. Without `--only`, it takes the level `core`. */
+/** The tests that a run with the profile can take: only scenarios. Without `--only`, it takes those of the profile. */
 const listCloudTests = (): readonly ListedTest[] =>
-  scenarios.map((each) => ({ stage: 'e2e', name: each.name, level: isOfCloud(each) ? 'core' : 'full' }));
+  scenarios.map((each) => ({ stage: 'e2e', name: each.name, level: isOfCloud(each) ? 'smoke' : 'full' }));
 
-/** All tests, also those that this machine skips. The longest are neighbors: unit tests, mutants, other versions. */
+/** All tests, also those that this machine skips. */
 function listTests(options: TestOptions, tests: readonly ContractTest[]): readonly ListedTest[] {
   const repeated = tests
     .filter(needsKubernetes)
     .filter(({ level, once }) => level !== 'full' && (options.all === true || once !== true));
   const minors = otherKubernetesVersions(options, chosenKubernetes(wantedKubernetes(options))).map(minorOf);
-  const checks = checkSteps().flat();
+  const unitFiles = unitTests.map(({ file }) => file);
+  const ofCheck = new Set(filesOfCheck(unitFiles));
   return [
-    ...checks.map(({ name }): ListedTest => ({ stage: 'step', name, level: 'core' })),
-    { stage: 'step', name: 'mutants', level: 'full' },
-    ...minors.flatMap((stage) => repeated.map(({ file, level }) => ({ stage, name: file, level, group: stage }))),
-    ...scenarios.map(({ name, level }) => ({ stage: 'e2e', name, level })),
+    ...staticSteps().map(({ name }): ListedTest => ({ stage: 'step', name, level: 'smoke' })),
+    { stage: 'step', name: 'mutants', level: 'core' },
+    ...unitFiles.map((name): ListedTest => ({ stage: 'unit', name, level: ofCheck.has(name) ? 'smoke' : 'core' })),
+    ...minors.flatMap((stage) => repeated.map(({ file, level }) => ({ stage, name: file, level }))),
+    ...scenarios.map(({ name, level, group }) => ({ stage: 'e2e', name, level, group })),
     ...tests.map(({ file, level }) => ({ stage: 'contract', name: file, level })),
   ];
 }
@@ -142,12 +148,12 @@ const needingNodes = (tests: readonly ContractTest[], found: readonly Scenario[]
   ...found.filter(({ group, onlyLocal }) => group === 'nodes' || onlyLocal).map(({ name }) => name),
 ];
 
-/** ETCD_OPERATOR_KUBERNETES for a run. Unless the user has set it, `--extended` and `--all` take the newest version. */
+/** ETCD_OPERATOR_KUBERNETES for a run. Unless the user has set it, each level above `smoke` takes the newest version. */
 export function wantedKubernetes(
-  { extended, all }: TestOptions,
+  options: TestOptions,
   variable = process.env['ETCD_OPERATOR_KUBERNETES'] ?? '',
 ): string {
-  return variable === '' && (extended === true || all === true) ? versions.kubernetes : variable;
+  return variable === '' && levelOf(options) !== 'smoke' ? versions.kubernetes : variable;
 }
 
 /**

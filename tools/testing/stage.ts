@@ -2,6 +2,7 @@
 import { Refusal } from '../preflight/refusal.mjs';
 import { oneFailure, sum, type TestCount } from './tally.ts';
 import { testID } from './test-list.ts';
+import type { Times } from './times.ts';
 
 /** A named step of `npm run check` or `npm test`, such as lint or e2e. */
 export interface Step {
@@ -25,7 +26,12 @@ export interface StepResult extends TestCount {
   readonly details: string;
   /** The values of `--only` that repeat its failures. Without any, a failure repeats the whole step. */
   readonly rerun?: readonly string[];
+  /** Of its tests that have passed. */
+  readonly times?: Times;
 }
+
+/** What all steps of a run have come to. */
+export type RunResult = Required<Omit<StepResult, 'details'>>;
 
 /** The steps of a check or test run, in order. Those in a nested list run concurrently. */
 export type Steps = readonly (Step | readonly Step[])[];
@@ -34,7 +40,7 @@ export type Steps = readonly (Step | readonly Step[])[];
  * Runs steps one after another, also after one that failed, unless that one is required. A step that throws has failed.
  * Tells each one's time, and all again at the end.
  */
-export async function runSteps(steps: Steps, log: (line: string) => void): Promise<TestCount & { rerun: string[] }> {
+export async function runSteps(steps: Steps, log: (line: string) => void): Promise<RunResult> {
   const results: ReportedResult[] = [];
   const inBackground: Promise<ReportedResult>[] = [];
   for (const group of steps) {
@@ -47,7 +53,11 @@ export async function runSteps(steps: Steps, log: (line: string) => void): Promi
   results.push(...(await Promise.all(inBackground)));
   // What matters has scrolled away by now.
   log(['', ...results.map(({ summary }) => summary)].join('\n'));
-  return { ...sum(results), rerun: results.flatMap(({ rerun = [] }) => rerun) };
+  return {
+    ...sum(results),
+    rerun: results.flatMap(({ rerun = [] }) => rerun),
+    times: Object.fromEntries(results.flatMap(({ times = {} }) => Object.entries(times))),
+  };
 }
 
 /** The result of a check or test step, with the summary that was printed for it. */

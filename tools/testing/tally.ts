@@ -82,4 +82,4 @@ export const failedJestFiles = ({ testResults }: Pick<JestResult, 'testResults'>
   testResults.filter((one) => failedJestTests({ testResults: [one] }).length > 0).map(({ name }) => relativePath(name));
 
 /** The path of a test file below the checkout. */
-const relativePath = (path: string): string => path.slice(path.lastIndexOf('/test/') + 1);
+export const relativePath = (path: string): string => path.slice(path.lastIndexOf('/test/') + 1);

@@ -1,24 +1,45 @@
-// Splits the tests that need no programs into the steps `unit` and `controllers`, and into two levels.
+// The tests that need no programs: which step runs a file, and which files `npm run check` takes.
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { hashOf, sampleSeed } from '../../test/support/sampling.ts';
 import { checkout } from '../build/catalog.mjs';
+import { knownTimes, timeID } from './times.ts';
 
 export interface UnitTest {
   /** Below the checkout. */
   readonly file: string;
   /** The tests of `controllers` need most of the CPU time. They can wait for it: they have neither sockets nor timers. */
   readonly step: 'unit' | 'controllers';
-  /** A slow file says `// @level extended`, and then `npm run check` and a plain `npm test` leave it out. */
-  readonly isExtended: boolean;
 }
 
 /** A running controller has the clock of the machine. Other tests call a reconcile, and give it the time. */
 const startsController = /\bstart(Loop|\w+Controller)\(/;
 
-export const unitTests = (): readonly UnitTest[] =>
-  globSync('test/{unit,simulation}/**/*.test.ts', { cwd: checkout }).map((file) => {
-    const source = readFileSync(join(checkout, file), 'utf8');
-    const isOfControllers = file.startsWith('test/unit/controllers/') && !startsController.test(source);
-    const step = isOfControllers || file.startsWith('test/simulation/') ? 'controllers' : 'unit';
-    return { file, step, isExtended: /^\/\/ @level extended$/m.test(source) };
+export const unitTests: readonly UnitTest[] = globSync('test/{unit,simulation}/**/*.test.ts', { cwd: checkout })
+  .sort()
+  .map((file) => {
+    const isOfControllers =
+      file.startsWith('test/unit/controllers/') && !startsController.test(readFileSync(join(checkout, file), 'utf8'));
+    return { file, step: isOfControllers || file.startsWith('test/simulation/') ? 'controllers' : 'unit' };
   });
+
+/** The most seconds of a file that each check runs. */
+const quickSeconds = 1;
+/** The seconds that a check spends on slower files. */
+const slowFilesSeconds = 20;
+
+/** The tables of the rules and the regression cases run in each check, however long they take. */
+const alwaysRuns = (file: string): boolean => file.includes('/rules/') || file.endsWith('/regressions.test.ts');
+
+/** The files of `npm run check`: the quick ones, those without a time, and a sample of the others. */
+export function filesOfCheck(files: readonly string[], times = knownTimes, seed = sampleSeed): readonly string[] {
+  const secondsOf = (file: string) => times[timeID(file, 'few')] ?? 0;
+  const slow = files.filter((file) => secondsOf(file) > quickSeconds && !alwaysRuns(file));
+  const leftOut = new Set<string>();
+  let secondsLeft = slowFilesSeconds;
+  for (const file of slow.toSorted((a, b) => hashOf(seed + a) - hashOf(seed + b))) {
+    if (secondsOf(file) > secondsLeft) leftOut.add(file);
+    else secondsLeft -= secondsOf(file);
+  }
+  return files.filter((file) => !leftOut.has(file));
+}

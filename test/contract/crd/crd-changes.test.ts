@@ -2,7 +2,7 @@
  * The CRD on a real kube-apiserver: what can't be taken back is refused in one edit and in two, and the status keeps
  * what it latched.
  *
- * @level core
+ * @level smoke
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';

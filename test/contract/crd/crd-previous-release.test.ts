@@ -2,7 +2,7 @@
  * The previous release runs under the current CRDs: in an upgrade until its last replica has ended, and after a
  * rollback. Its code comes from its commit.
  *
- * @level extended
+ * @level core
  * @builds kubernetes, etcd-3.6
  */
 import { execFile } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
  * The contract of Etcd, kept by the real client against etcd 3.6.
  *
- * @level core
+ * @level smoke
  * @builds etcd-3.6
  */
 import { realEtcd } from '../../support/environments/etcd.ts';

@@ -1,7 +1,7 @@
 /**
  * Point-in-time recovery from the continuous backups that earlier releases wrote, with a real etcd.
  *
- * @level extended
+ * @level core
  * @builds etcd-3.6
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';

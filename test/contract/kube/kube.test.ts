@@ -1,7 +1,7 @@
 /**
  * The contract of Kube, kept by the real client against a real kube-apiserver.
  *
- * @level core
+ * @level smoke
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';

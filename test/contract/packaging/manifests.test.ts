@@ -2,7 +2,7 @@
  * manifests/ on a real kube-apiserver: everything is taken, the operator's Pod fits the restricted level, and its
  * ServiceAccount may do what it needs and nothing beyond.
  *
- * @level core
+ * @level smoke
  * @builds kubernetes, etcd-3.6
  */
 import { execFile } from 'node:child_process';

@@ -44,7 +44,7 @@ const whileRunning = (name: string, level: Scenario['level'], who: Who): Scenari
 });
 
 export const corrupt: readonly Scenario[] = [
-  whileRunning('corrupt-leader', 'core', leaderOf),
+  whileRunning('corrupt-leader', 'smoke', leaderOf),
   { ...whileRunning('corrupt-follower', 'full', followerOf), defaultTLS: plainHTTP },
   {
     name: 'corrupt-at-boot',

@@ -17,7 +17,7 @@ const local = { group: 'namespace', onlyLocal: true } as const;
 const quiet: Scenario = {
   ...local,
   name: 'boot-check-quiet',
-  level: 'core',
+  level: 'smoke',
   causes: { replacements: 1 },
   run: async (run) => {
     await createCompacted(run);

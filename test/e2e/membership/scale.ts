@@ -6,7 +6,7 @@ import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 
 const fromOne: Scenario = {
   name: 'scale-from-one',
-  level: 'core',
+  level: 'smoke',
   group: 'namespace',
   run: (run) => runResizeSequence(run, 'etcd', { sizes: [1, 3, 5, 3, 1] }),
 };

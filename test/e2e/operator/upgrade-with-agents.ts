@@ -60,7 +60,7 @@ const clusters = ['etcd', 'old', standbyName];
 export const upgradeWithAgents: Scenario = {
   ...common,
   name: 'operator-upgrade-with-agents',
-  level: 'extended',
+  level: 'core',
   run: async (run) => {
     const { oldImage, newImage, changeImage, backup, migration } = await beginWithPreviousRelease(run);
     await changeImage(oldImage, () => replaceOperator(run));

@@ -29,7 +29,7 @@ import type { Write } from '../../support/e2e/writer.ts';
 
 export const restore: Scenario = {
   name: 'restore-beside',
-  level: 'core',
+  level: 'smoke',
   group: 'namespace',
   causes: { stalls: ['SnapshotNotFound'] },
   run: async (run) => {

@@ -28,7 +28,7 @@ const quiet: Scenario = {
 
 const upAndDown: Scenario = {
   name: 'upgrade-and-downgrade',
-  level: 'core',
+  level: 'smoke',
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {

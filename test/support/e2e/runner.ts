@@ -1,5 +1,6 @@
 // Runs scenarios by isolation group, and decides the verdict of each. The attempt itself (namespace, diagnostics) is
 // injected, so that this logic is tested without a cluster.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadlineMissed, InvariantViolation } from './failures.ts';
 import type { AcquireSlot } from './throttle.ts';
 import type { IsolationGroup, Scenario } from './scenario.ts';
@@ -57,6 +58,8 @@ export interface RunOptions {
   readonly turn: AcquireSlot;
   /** How many scenarios of the group `namespace` can run at the same time, if not the default. */
   readonly namespacedAtOnce?: number;
+  /** For how long an `idle` scenario holds its slot: it creates its cluster meanwhile. */
+  readonly idleAfterMs?: number;
   readonly attempt: Attempt;
   readonly onVerdict: (verdict: ScenarioVerdict) => void;
 }
@@ -70,19 +73,34 @@ export async function runScenarios({
   order,
   turn,
   namespacedAtOnce = groupConcurrency.namespace,
+  idleAfterMs = 45_000,
   attempt,
   onVerdict,
 }: RunOptions): Promise<ScenarioVerdict[]> {
   const verdicts: ScenarioVerdict[] = [];
   let stopped: string | undefined;
+  const runOne = async (scenario: Scenario) => {
+    const { verdict, left } =
+      stopped === undefined ? await runWithRetry(scenario, attempt) : notStarted(scenario, stopped);
+    stopped ??= left;
+    verdicts.push(verdict);
+    onVerdict(verdict);
+  };
+  /** Resolves when the scenario no longer needs its slot. */
+  const start = async (scenario: Scenario) => {
+    using _ = await turn(scenario.weight);
+    const ended = runOne(scenario);
+    await (scenario.idle ? Promise.race([ended, sleep(idleAfterMs, undefined, { ref: false })]) : ended);
+    return { ended };
+  };
   const runGroup = async (group: IsolationGroup) => {
+    const running: Promise<void>[] = [];
     for (let next = takeNext(waiting, group); next !== undefined; next = takeNext(waiting, group)) {
-      using _ = await turn(next.weight);
-      const { verdict, left } = stopped === undefined ? await runWithRetry(next, attempt) : notStarted(next, stopped);
-      stopped ??= left;
-      verdicts.push(verdict);
-      onVerdict(verdict);
+      const { ended } = await start(next);
+      if (group === 'namespace') running.push(ended);
+      else await ended;
     }
+    await Promise.all(running);
   };
   for (const group of order) {
     const length = group === 'namespace' ? namespacedAtOnce : groupConcurrency[group];

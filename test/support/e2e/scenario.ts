@@ -16,11 +16,12 @@ export type IsolationGroup = 'namespace' | 'operator' | 'nodes';
 
 /**
  * The levels of scenarios and contract tests, which decide the runs that include a test.
- * core: the main paths; every run takes them.
- * extended: with core, one for each capability; `npm test -- --extended` takes them, as CI does.
+ * smoke: the fewest that show each part of the product; every run takes them.
+ * core: the main paths; `npm test -- --core` takes them, as CI does.
+ * extended: with core, one for each capability; `npm test -- --extended` takes them.
  * full: all others; `npm test -- --all` takes them, and `--only` with their name.
  */
-export const testLevels = ['core', 'extended', 'full'] as const;
+export const testLevels = ['smoke', 'core', 'extended', 'full'] as const;
 
 /** The level of a scenario or contract test. */
 export type TestLevel = (typeof testLevels)[number];
@@ -43,6 +44,8 @@ export interface Scenario {
    */
   readonly defaultTLS?: typeof plainHTTP;
   readonly group: IsolationGroup;
+  /** Mostly waits for a timer of the product, so it holds no slot of the run. */
+  readonly idle?: true;
   /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;
   /** What its faults and requests cause. With the profile `cloud`, any other stall or new member fails it. */

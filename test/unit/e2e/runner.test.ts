@@ -119,6 +119,38 @@ test('a scenario asks for a slot with its weight', async () => {
   expect(weights).toEqual([2, undefined]);
 });
 
+test.each<[IsolationGroup, number]>([
+  ['namespace', 5],
+  ['nodes', 1],
+])('idle scenarios of the group %s hold no slot, and %d run at a time', async (group, expected) => {
+  const waiting = [1, 2, 3, 4, 5].map((n): Scenario => ({ ...scenario(`s${n}`, group), idle: true }));
+  const enough = Promise.withResolvers<undefined>();
+  const counts = { slots: 0, running: 0, most: 0 };
+  const verdicts = await runScenarios({
+    waiting,
+    order: namespacedFirst,
+    idleAfterMs: 0,
+    async turn() {
+      counts.slots += 1;
+      return {
+        [Symbol.dispose]() {
+          counts.slots -= 1;
+          if (counts.slots === 0 && counts.running >= expected) enough.resolve(undefined);
+        },
+      };
+    },
+    async attempt() {
+      counts.running += 1;
+      counts.most = Math.max(counts.most, counts.running);
+      await enough.promise;
+      counts.running -= 1;
+      return {};
+    },
+    onVerdict: () => undefined,
+  });
+  expect([counts.most, verdicts.length]).toEqual([expected, 5]);
+});
+
 test('a broken promise weighs more than the deadline missed before it', () => {
   expect(mostSevereError([late.error, lost.error])).toBe(lost.error);
   expect(mostSevereError([late.error, new Error('x')])).toBe(late.error);

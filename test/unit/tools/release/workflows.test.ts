@@ -79,7 +79,7 @@ describe('the job that pushes a release', () => {
 });
 
 test.each([
-  ['check', /^npm test$/m],
+  ['check', /^\.ci\/run$/m],
   ['nightly', /^npm test -- --all --shard /m],
   ['nightly', /kind create cluster/],
   ['nightly', /^npm test -- --profile cloud$/m],

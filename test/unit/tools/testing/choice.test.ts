@@ -5,20 +5,29 @@ import { selectTests, otherKubernetesVersions, wantedKubernetes } from '../../..
 import { contractTests, parseTestTags, type ContractTest } from '../../../../tools/testing/contract.ts';
 import { parseTestOptions } from '../../../../tools/testing/options.ts';
 import { formatSkipped } from '../../../../tools/testing/requirements.ts';
+import { filesOfCheck, unitTests } from '../../../../tools/testing/unit.ts';
 import { cloudScenarios, scenarios } from '../../../e2e/scenarios.ts';
 
 const existing = { operator: 'r/o:1', writer: 'r/w:1' };
 const contract: readonly ContractTest[] = [
-  { file: 'test/contract/packaging/chart.test.ts', level: 'core', builds: ['helm'] },
+  { file: 'test/contract/packaging/chart.test.ts', level: 'smoke', builds: ['helm'] },
   { file: 'test/contract/etcd/etcd-3.4.test.ts', level: 'full', builds: ['etcd-3.4'] },
 ];
 const namesOf = (found: readonly { name: string }[]) => found.map(({ name }) => name);
 
 describe('npm test', () => {
-  test('takes the level core', () => {
+  test('takes the level smoke', () => {
     const { files, scenarios: chosen } = selectTests({}, contract);
     expect(files).toEqual(['test/contract/packaging/chart.test.ts']);
-    expect(chosen).toEqual(scenarios.filter(({ level }) => level === 'core'));
+    expect(chosen).toEqual(scenarios.filter(({ level }) => level === 'smoke'));
+  });
+
+  test('takes the files of the check, and with --core every test that needs no server', () => {
+    const files = unitTests.map(({ file }) => file);
+    expect(selectTests({}, contract).unitFiles).toEqual(filesOfCheck(files));
+    const { unitFiles, steps, scenarios: chosen } = selectTests({ core: true }, contract);
+    expect([unitFiles, steps.at(-1)]).toEqual([files, 'mutants']);
+    expect(namesOf(chosen)).toContain('operator-upgrade-with-agents');
   });
 
   test.each([
@@ -33,6 +42,7 @@ describe('npm test', () => {
   test.each<[object, string, string, string[]]>([
     [{}, '', '1.34', []],
     [{ only: ['crd'] }, '', '1.34', []],
+    [{ core: true }, '', '1.38', []],
     [{ extended: true }, '', '1.38', ['1.30']],
     [{ extended: true }, '1.34', '1.34', ['1.30']],
     [{ all: true }, '', '1.38', ['1.30', '1.34']],
@@ -116,7 +126,7 @@ describe('a contract test', () => {
   });
 
   test.each([
-    ['/** Words. */', 'a.test.ts: its first comment needs @level with one of core, extended, full'],
+    ['/** Words. */', 'a.test.ts: its first comment needs @level with one of smoke, core, extended, full'],
     ['/**\n * @level core\n * @builds etcd-2.0\n */', 'a.test.ts: there is no build etcd-2.0'],
   ])('without that is refused: %j', (source, words) => {
     expect(() => parseTestTags(source, 'a.test.ts')).toThrow(words);
@@ -136,14 +146,14 @@ describe('a machine that lacks something', () => {
     compiled: [],
   };
   const tests: readonly ContractTest[] = [
-    { file: 'plain', level: 'core', builds: [] },
-    { file: 'compiled', level: 'core', builds: ['helm'] },
-    { file: 'mounts', level: 'core', builds: [], needs: ['root'] },
+    { file: 'plain', level: 'smoke', builds: [] },
+    { file: 'compiled', level: 'smoke', builds: ['helm'] },
+    { file: 'mounts', level: 'smoke', builds: [], needs: ['root'] },
   ];
 
   test.each([
     ['nothing', {}, ['plain', 'compiled', 'mounts'], []],
-    ['root', { root: false }, ['plain', 'compiled'], [/^skipped, needs root: mounts, .*quickstart/]],
+    ['root', { root: false }, ['plain', 'compiled'], [/^skipped, needs root: mounts, .*restore-beside/]],
     ['Go', { go: false, compiled: ['helm'] as const }, ['plain', 'mounts'], [/^skipped, needs Go: compiled/]],
     ['Linux', { linux: false }, [], [/^skipped, needs Linux: plain, compiled, mounts, /]],
   ])('without %s, runs what it can and names the rest', (_, lacking, files, lines) => {

@@ -10,7 +10,7 @@ test('a step that throws has failed, and those after it run all the same', async
     { name: 'passes', run: () => Promise.resolve({ passed: 2, failed: 0, details: '' }) },
   ];
   const total = await runSteps(steps, (line) => lines.push(line));
-  expect(total).toEqual({ passed: 2, failed: 1, rerun: ['step:throws'] });
+  expect(total).toEqual({ passed: 2, failed: 1, rerun: ['step:throws'], times: {} });
   expect(lines[0]).toMatch(/^FAILED throws +\d+\.\d s\n +Error: no such program/);
   expect(lines[1]).toMatch(/^ok +passes +\d+\.\d s$/);
 });
@@ -85,7 +85,7 @@ test('later steps start while one in the background runs, and the run counts its
     { name: 'slow', background: true, run: () => promise },
     { name: 'later', run: release },
   ];
-  expect(await runSteps(steps, () => undefined)).toEqual({ passed: 1, failed: 1, rerun: ['step:slow'] });
+  expect(await runSteps(steps, () => undefined)).toEqual({ passed: 1, failed: 1, rerun: ['step:slow'], times: {} });
 });
 
 test.each([

@@ -1,20 +1,29 @@
-// Which step runs a test that needs no programs, and at which level.
+// Which step runs a test that needs no programs, and which of them the check takes.
 import { expect, test } from '@jest/globals';
-import { unitTests } from '../../../../tools/testing/unit.ts';
-
-const tests = unitTests();
+import { filesOfCheck, unitTests } from '../../../../tools/testing/unit.ts';
 
 test.each([
-  ['test/simulation/hops.test.ts', 'controllers', true],
-  ['test/unit/controllers/cluster/plan.test.ts', 'controllers', false],
-  ['test/unit/controllers/snapshot/controller.test.ts', 'unit', false],
-  ['test/unit/controllers/runtime/liveness.test.ts', 'unit', false],
-  ['test/unit/earlier/operations.test.ts', 'unit', true],
-  ['test/unit/etcd/quorum.test.ts', 'unit', false],
-])('%s is in the step %s (extended: %s)', (file, step, isExtended) => {
-  expect(tests).toContainEqual({ file, step, isExtended });
+  ['test/simulation/hops.test.ts', 'controllers'],
+  ['test/unit/controllers/cluster/plan.test.ts', 'controllers'],
+  ['test/unit/controllers/snapshot/controller.test.ts', 'unit'],
+  ['test/unit/etcd/quorum.test.ts', 'unit'],
+])('%s is in the step %s', (file, step) => {
+  expect(unitTests).toContainEqual({ file, step });
 });
 
-test('`npm run check` runs the table of each rule', () => {
-  expect(tests.filter(({ file, isExtended }) => isExtended && file.includes('/rules/'))).toEqual([]);
+const timesOf = (files: readonly string[], seconds: number) =>
+  Object.fromEntries(files.map((file) => [`sample:${file}`, seconds]));
+
+test('the check takes quick files, new ones, the tables of rules and the regression cases', () => {
+  const slow = ['test/rules/a.test.ts', 'test/regressions.test.ts', 'test/slow.test.ts'];
+  const times = { ...timesOf(slow, 100), ...timesOf(['quick'], 0.1) };
+  expect(filesOfCheck(['quick', 'new', ...slow], times)).toEqual(['quick', 'new', ...slow.slice(0, 2)]);
+});
+
+test('each seed adds a few slow files, always the same, and many seeds reach all', () => {
+  const files = Array.from({ length: 20 }, (_, index) => `test/${index}.test.ts`);
+  const samples = () => Array.from({ length: 100 }, (_, seed) => filesOfCheck(files, timesOf(files, 5), String(seed)));
+  expect(samples()).toEqual(samples());
+  expect(Math.max(...samples().map(({ length }) => length))).toBeLessThan(files.length / 2);
+  expect(new Set(samples().flat())).toEqual(new Set(files));
 });
