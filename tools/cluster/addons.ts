@@ -12,7 +12,7 @@ const folder = new URL('addons/', import.meta.url);
 export type AddonValues = Readonly<Record<string, string>>;
 
 /** All addons as one YAML text; `{{name}}` becomes the value of that name. */
-export function addonManifests(values: AddonValues): string {
+function addonManifests(values: AddonValues): string {
   return readdirSync(folder)
     .sort()
     .map((file) => readFileSync(new URL(file, folder), 'utf8'))

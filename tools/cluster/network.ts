@@ -14,7 +14,7 @@ export interface NetworkPart {
 }
 
 /** The `ip -batch` commands that set up a local cluster's network, for each network namespace. */
-export function networkPlan(addresses: Addresses): NetworkPart[] {
+function networkPlan(addresses: Addresses): NetworkPart[] {
   return [{ lines: rootLines(addresses) }, ...nodes.map((node) => ({ node, lines: nodeLines(node, addresses) }))];
 }
 

@@ -12,7 +12,7 @@ import { runFolderOf, isAlive, readRunRecord } from './runs.ts';
  * The state of a local Kubernetes cluster: node readiness, daemons, memory use, and the paths of its kubeconfig and
  * logs.
  */
-export interface ClusterStatus {
+interface ClusterStatus {
   readonly name: string;
   readonly since: string;
   readonly kubeconfig: string;
