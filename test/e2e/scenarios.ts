@@ -2,7 +2,6 @@
 import { robustnessScenario } from '../robustness/scenario.ts';
 import { drawSchedule } from '../robustness/schedule.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
-import { plainHTTP } from '../support/e2e/tls-modes.ts';
 import { admissionOfObjects, admissionOfPods } from './admission/mutating-policies.ts';
 import { applications } from './clients/real-applications.ts';
 import { argoCD } from './install/argo-cd.ts';
@@ -339,9 +338,6 @@ export const cloudScenarios: readonly Scenario[] = [
   storeOutside,
   storeInside,
   migrationUnderDefaultDeny,
-  // `tlsFromTheStart` and `quickstart` have mutual TLS here too.
-  ...scenarios
-    .filter(({ level }) => level === 'core')
-    .map((each) => (each === tlsFromTheStart ? each : { ...each, defaultTLS: plainHTTP })),
+  ...scenarios.filter(({ level }) => level === 'core'),
   wrongSpecStops,
 ];

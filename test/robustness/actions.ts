@@ -85,9 +85,7 @@ export const actions: Readonly<Record<(typeof actionNames)[number], Perform>> = 
     return { type: 'ReplaceMember', clusterID, member: pickOf(members, pick).name };
   }),
   defragment: operation((_, pick) => ({ type: 'Defragment', compact: pick < 0.5 })),
-  rotate: operation(({ configuration }) => ({
-    type: configuration.access === 'open' ? 'Restart' : 'RotateCertificates',
-  })),
+  rotate: operation(() => ({ type: 'RotateCertificates' })),
   async hibernate(subject, { seconds }) {
     await patchSpec(subject, { size: 0 });
     await sleep(seconds * 1000);

@@ -8,7 +8,7 @@ import { claimKind, etcdClusters, etcdOperations, etcdSnapshots, podKind } from 
 import { namesOf } from '../support/e2e/members.ts';
 import { until } from '../support/e2e/wait.ts';
 import { restoredEpoch, type Epoch, type RestorePoint } from './claims.ts';
-import { currentCluster, historyOf, type Subject } from './subject.ts';
+import { currentCluster, historyOf, sharedTLS, type Subject } from './subject.ts';
 import { readAllKeys } from './traffic.ts';
 
 /** The longest time without anything new. The operator's longest wait here is 2 minutes, for an image. */
@@ -77,7 +77,7 @@ export function leftoverPods(
 }
 
 async function fenceParts(subject: Subject): Promise<readonly string[]> {
-  const login = ['open', 'tls'].includes(subject.configuration.access) ? [] : [adminUserFlag];
+  const login = subject.configuration.access === 'tls' ? [] : [adminUserFlag];
   const list = (what: string) => etcdctl(subject, `svc/${subject.name}-client`, ...login, what, 'list');
   const lines = `${await list('alarm')}\n${await list('role')}`.split('\n');
   return lines.filter((line) => /alarm:|replaced-/.test(line)).map((line) => `etcd has ${line}`);
@@ -87,7 +87,7 @@ async function fenceParts(subject: Subject): Promise<readonly string[]> {
 export async function restorePoint(subject: Subject, name: string, point: RestorePoint): Promise<Epoch> {
   const { version, time } = point;
   const restore = { ...historyOf(subject, point.name), target: 'Time', time, auth: 'TurnOff' } as const;
-  await applyCluster(subject, name, { size: 1, version, bootstrap: { restore } });
+  await applyCluster(subject, name, { size: 1, version, tls: sharedTLS, bootstrap: { restore } });
   const status = await until(
     `the restore of ${restore.time}`,
     async () => {
@@ -98,7 +98,7 @@ export async function restorePoint(subject: Subject, name: string, point: Restor
     },
     stallTimeoutMs / 1000,
   );
-  await readAllKeys(subject, status.endpoint);
+  await readAllKeys(subject, `https://${name}-client.${subject.namespace}.svc:2379`);
   await deleteCluster(subject, name);
   return restoredEpoch(status, { restore });
 }

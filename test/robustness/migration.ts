@@ -3,11 +3,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import { conditionOf, deleteCluster, getCluster, isSettled } from '../support/e2e/etcdcluster.ts';
 import { etcdClusters, etcdOperations } from '../support/e2e/kinds.ts';
-import { plainHTTP } from '../support/e2e/tls-modes.ts';
 import { until } from '../support/e2e/wait.ts';
 import { phaseOf, standbyName } from '../support/move-in/steps.ts';
 import type { Step } from './schedule.ts';
-import { createOperation, currentCluster, firstName, patchSpec, revertSpec, type Subject } from './subject.ts';
+import {
+  createOperation,
+  currentCluster,
+  firstName,
+  patchSpec,
+  revertSpec,
+  sharedTLS,
+  type Subject,
+} from './subject.ts';
 
 /** A source under faults may never get ready. The user then gives up, which must leave it as it was. */
 const patienceSeconds = 240;
@@ -41,17 +48,11 @@ export async function waitForCutover(subject: Subject): Promise<void> {
   await until('a cutover', look, Infinity);
 }
 
-function standbySpec({ spec: { version, storage, tls, auth, backup }, status }: EtcdCluster): object {
-  const hasTLS = tls?.client.mode === 'Require';
+function standbySpec({ spec: { version, storage, auth, backup }, status }: EtcdCluster): object {
   const endpoints = {
     urls: [status?.endpoint],
-    ...(hasTLS && { tlsSecret: `${firstName}-operator-tls` }),
+    tlsSecret: `${firstName}-operator-tls`,
     ...(auth?.enabled === true && { username: 'root', passwordSecret: auth.rootPasswordSecret }),
-  };
-  const client = {
-    mode: 'Require',
-    issuer: { type: 'Secret', secretName: `${firstName}-server-tls` },
-    trustedCAs: [{ name: `${firstName}-client-tls` }],
   };
   return {
     size: 3,
@@ -62,7 +63,7 @@ function standbySpec({ spec: { version, storage, tls, auth, backup }, status }: 
     bootstrap: { retainedClaims: 'Ignore' },
     // Without a clock skew that the source may have just now.
     backup: { ...backup, agent: undefined },
-    tls: hasTLS ? { client, peer: tls.peer } : plainHTTP,
+    tls: sharedTLS,
     standby: { endpoints, services: [`${firstName}-client`] },
   };
 }

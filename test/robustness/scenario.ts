@@ -13,7 +13,6 @@ import { assertInvariant, DeadlineMissed, InvariantViolation } from '../support/
 import { localClusterOf } from '../support/e2e/nodes.ts';
 import { installEarlierRelease } from '../support/e2e/operator-upgrades.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
-import { plainHTTP } from '../support/e2e/tls-modes.ts';
 import { seededRandom } from '../support/sampling.ts';
 import { actions } from './actions.ts';
 import { followAdvice } from './administrator.ts';
@@ -24,7 +23,7 @@ import { waitForCutover } from './migration.ts';
 import { Observer } from './observer.ts';
 import { podFaults } from './pod-faults.ts';
 import { earlyPatch, formatSchedule, isDiskFault, type Schedule, type Step, pickOf } from './schedule.ts';
-import { createSubject, type Subject } from './subject.ts';
+import { createSubject, restoredNames, type Subject } from './subject.ts';
 import { fetchRecord, readAllKeys, startTraffic, stopTraffic, waitUntilEachClientWrites } from './traffic.ts';
 
 /** For the creation of the cluster and the final checks. */
@@ -36,7 +35,6 @@ export function robustnessScenario(schedule: Schedule): Scenario {
   return {
     name,
     level: 'full',
-    defaultTLS: plainHTTP,
     group: 'nodes',
     builds: [...etcdBuilds, 'versitygw'],
     timeoutSeconds: Math.max(0, ...schedule.steps.map(({ at, seconds }) => at + seconds)) + extraSeconds,
@@ -134,9 +132,9 @@ async function checkEnd(subject: Subject, observer: Observer, seed: number): Pro
   await stopTraffic(subject);
   await readAllKeys(subject);
   const random = seededRandom(seed);
-  // One point of the first half, one of the second, and the newest.
-  const restores = [random() / 2, 0.5 + random() / 2, 1 - Number.EPSILON].map(async (pick, index) =>
-    observer.addEpoch(await restorePoint(subject, `point-${index}`, pickOf(observer.offeredPoints, pick))),
+  const picks = { 'first-half': random() / 2, 'second-half': 0.5 + random() / 2, newest: 1 - Number.EPSILON };
+  const restores = restoredNames.map(async (name) =>
+    observer.addEpoch(await restorePoint(subject, name, pickOf(observer.offeredPoints, picks[name]))),
   );
   return problemsOf(await Promise.allSettled(restores));
 }

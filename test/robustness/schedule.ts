@@ -61,8 +61,8 @@ const configurationSchema = Type.Object(
   {
     size: Type.Integer({ minimum: 1, maximum: 9 }),
     version: oneOf(etcdVersions),
-    /** A login by certificate or password includes TLS. */
-    access: oneOf(['open', 'tls', 'certificate', 'password']),
+    /** Each has mutual TLS. With `tls`, authentication is off. */
+    access: oneOf(['tls', 'certificate', 'password']),
     store: oneOf(['s3', 'volume']),
     encryption: Type.Boolean(),
     /** The one at the start. */
@@ -106,7 +106,7 @@ export function drawSchedule(seed: number, minutes: number): Schedule {
   const draw = <const T>(items: readonly T[]): T => pickOf(items, random());
   const between = (least: number, most: number): number => Math.round(least + random() * (most - least));
   const version = draw(etcdVersions);
-  const access = draw(['open', 'tls', 'certificate', 'password', 'password']);
+  const access = draw(['tls', 'tls', 'certificate', 'password', 'password']);
   const configuration: Configuration = {
     size: draw([1, 3, 3, 3, 5]),
     version,

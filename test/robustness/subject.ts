@@ -26,6 +26,17 @@ export interface Subject extends ScenarioRun {
 /** The EtcdCluster at the start. Clients use its Service until the end. */
 export const firstName = 'etcd';
 
+/** The clusters into which points in time are restored at the end. */
+export const restoredNames = ['first-half', 'second-half', 'newest'] as const;
+
+/** The `spec.tls` with which a standby or a restored cluster serves the clients of the first cluster. */
+export const sharedTLS = {
+  client: {
+    issuer: { type: 'Secret', secretName: `${firstName}-server-tls` },
+    trustedCAs: [{ name: `${firstName}-client-tls` }],
+  },
+};
+
 export const password = 'the-password';
 
 /** The name that the status proposes for the Secret with the private key. */
@@ -56,10 +67,11 @@ export async function createSubject(
 }
 
 function accessSpec({ namespace }: ScenarioRun, { access }: Configuration) {
-  if (access === 'open') return {};
-  // A standby takes over the certificate.
-  const extraNames = [`${standbyName}-client.${namespace}.svc`, `*.${standbyName}-peers.${namespace}.svc`];
-  const tls = { client: { mode: 'Require', extraNames }, peer: { mode: 'Require' } } as const;
+  const extraNames = [standbyName, ...restoredNames].flatMap((name) => [
+    `${name}-client.${namespace}.svc`,
+    `*.${name}-peers.${namespace}.svc`,
+  ]);
+  const tls = { client: { extraNames } };
   // The clients compact, which only root may do.
   const users = [
     { name: 'client', roles: ['root'] },

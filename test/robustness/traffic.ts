@@ -18,7 +18,7 @@ export async function startTraffic(subject: Subject, seed: number): Promise<void
     command: ['traffic', `--seed=${seed}`],
     rate: requestsPerSecond,
     node: infrastructureNode,
-    secret: access === 'open' ? undefined : `${firstName}-client-tls`,
+    secret: `${firstName}-client-tls`,
     user: access === 'password' ? `admin:${password}` : '',
   });
   await subject.api.create(podKind, pod);

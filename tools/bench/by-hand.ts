@@ -1,14 +1,25 @@
 // The baseline: the quickest script that does the same as the operator. The script knows at once what happened, and
 // waits only for etcd.
 import { randomUUID } from 'node:crypto';
+import { issueAuthority, issueLeaf } from '../../src/pki/issue.ts';
+import { encodeSecretData } from '../../src/pki/secret-data.ts';
 import type { Api } from '../../test/support/e2e/api.ts';
-import { disruptionBudgetKind, claimKind, configMapKind, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
+import {
+  disruptionBudgetKind,
+  claimKind,
+  configMapKind,
+  podKind,
+  secretKind,
+  serviceKind,
+} from '../../test/support/e2e/kinds.ts';
 import type { MemberPod } from '../../test/support/e2e/members.ts';
-import { callGateway, isLeader, listMembers, retryUntilSuccess, readKey } from './gateway.ts';
+import { retryUntilSuccess, type Gateway } from './gateway.ts';
 import { loseVolume } from './lose-volume.ts';
 import {
   budget,
   clientService,
+  host,
+  manualTLSSecret,
   memberClaim,
   memberPod,
   memberService,
@@ -24,6 +35,7 @@ import type { ProbeAction } from './probing.ts';
  */
 interface ScriptContext {
   readonly api: Api;
+  readonly gateway: Gateway;
   readonly namespace: string;
   /** The members before the act. */
   readonly before: readonly MemberPod[];
@@ -34,8 +46,8 @@ interface ScriptContext {
  * `chosen`: the affected members.
  */
 export async function runByHand(script: ScriptContext, act: ProbeAction, chosen: readonly string[]): Promise<void> {
-  const { api, namespace, before } = script;
-  const names = await leaderLast(before);
+  const { api, gateway, namespace } = script;
+  const names = await leaderLast(script);
   switch (act.kind) {
     case 'resize': {
       const members = newNames(act.size - names.length);
@@ -57,7 +69,7 @@ export async function runByHand(script: ScriptContext, act: ProbeAction, chosen:
     case 'newArgument':
       for (const name of names) {
         await replacePod(script, name, ['--snapshot-count=20000']);
-        await retryUntilSuccess(`${name} serves`, async () => readKey(await addressOf(script, name)));
+        await retryUntilSuccess(`${name} serves`, async () => gateway.readKey(await addressOf(script, name)));
       }
   }
 }
@@ -70,14 +82,25 @@ const namesExcept = (names: readonly string[], some: readonly string[]): readonl
 const newNames = (count: number): readonly string[] =>
   Array.from({ length: Math.max(0, count) }, () => `etcd-${randomUUID().slice(0, 5)}`);
 
-/** Creates the baseline etcd cluster without the operator: client Service, PodDisruptionBudget and first members. */
+/** Creates the baseline etcd cluster without the operator: certificate, client Service, PodDisruptionBudget and first members. */
 async function createCluster(script: ScriptContext, pod: ManualPodOptions): Promise<void> {
   const { api, namespace } = script;
+  await issueCertificate(script);
   await Promise.all([
     api.create(serviceKind, clientService(namespace)),
     api.create(disruptionBudgetKind, budget(namespace)),
     makeMembers(script, pod.members, pod),
   ]);
+}
+
+/** Issues a CA, and one certificate for all members and clients. It replaces that of an earlier cluster. */
+async function issueCertificate({ api, namespace }: ScriptContext): Promise<void> {
+  const lifetime = { startsAt: Date.now() - 3_600_000, endsAt: Date.now() + 86_400_000 };
+  const authority = await issueAuthority('by hand', lifetime);
+  const names = [host({ namespace, name: '*' }), 'localhost'];
+  const { certificate, key } = await issueLeaf(authority, { ...lifetime, commonName: 'etcd', names });
+  const data = encodeSecretData({ 'ca.crt': authority.certificate, 'tls.crt': certificate, 'tls.key': key });
+  await api.apply(secretKind, { metadata: { namespace, name: manualTLSSecret }, data });
 }
 
 /** Creates a Service, a PVC and a Pod for each named member of the baseline cluster. */
@@ -113,9 +136,11 @@ async function addMembers(script: ScriptContext, added: readonly string[], other
   });
   const address = await addressOf(script, others[0] ?? '');
   for (const [index, name] of added.entries()) {
-    const id = await retryUntilSuccess(`${name} joins`, () => addLearner(address, peerURL({ namespace, name })));
+    const id = await retryUntilSuccess(`${name} joins`, () =>
+      addLearner(script, address, peerURL({ namespace, name })),
+    );
     if (index > 0) await startWaitingPod(script, name);
-    await retryUntilSuccess(`${name} votes`, () => promote(address, id));
+    await retryUntilSuccess(`${name} votes`, () => promote(script, address, id));
   }
 }
 
@@ -126,30 +151,30 @@ async function startWaitingPod({ api, namespace }: ScriptContext, name: string):
 }
 
 /** Adds a learner unless it is listed already: the response to an earlier try can be lost. */
-async function addLearner(address: string, url: string): Promise<string> {
-  const listed = (await listMembers(address)).find(({ peerURLs }) => peerURLs.includes(url));
+async function addLearner({ gateway }: ScriptContext, address: string, url: string): Promise<string> {
+  const listed = (await gateway.listMembers(address)).find(({ peerURLs }) => peerURLs.includes(url));
   if (listed !== undefined) return listed.ID;
   const added: { member: { ID: string } } = JSON.parse(
-    await callGateway(address, 'cluster/member/add', { peerURLs: [url], isLearner: true }),
+    await gateway.call(address, 'cluster/member/add', { peerURLs: [url], isLearner: true }),
   );
   return added.member.ID;
 }
 
 /** Promotes an etcd learner to a voter, unless it is one already. */
-async function promote(address: string, ID: string): Promise<void> {
-  const listed = (await listMembers(address)).find((one) => one.ID === ID);
-  if (listed?.isLearner === true) await callGateway(address, 'cluster/member/promote', { ID });
+async function promote({ gateway }: ScriptContext, address: string, ID: string): Promise<void> {
+  const listed = (await gateway.listMembers(address)).find((one) => one.ID === ID);
+  if (listed?.isLearner === true) await gateway.call(address, 'cluster/member/promote', { ID });
 }
 
 /** Removes each named member from the baseline cluster's etcd, and then deletes its Pod. */
 async function removeMembers(script: ScriptContext, names: readonly string[]): Promise<void> {
-  const { api, namespace, before } = script;
+  const { api, gateway, namespace, before } = script;
   const stays = before.find(({ metadata }) => !names.includes(metadata.name));
   for (const name of names) {
     await retryUntilSuccess(`${name} leaves`, async () => {
       const address = stays?.status?.podIP ?? '';
-      const listed = (await listMembers(address)).find((one) => one.name === name);
-      if (listed !== undefined) await callGateway(address, 'cluster/member/remove', { ID: listed.ID });
+      const listed = (await gateway.listMembers(address)).find((one) => one.name === name);
+      if (listed !== undefined) await gateway.call(address, 'cluster/member/remove', { ID: listed.ID });
     });
     await api.delete(podKind, { namespace, name });
   }
@@ -172,8 +197,8 @@ async function addressOf({ api, namespace }: ScriptContext, name: string): Promi
 }
 
 /** The member names with the leader last, so that a script disturbs it last or not at all. */
-async function leaderLast(found: readonly MemberPod[]): Promise<readonly string[]> {
-  const leading = await Promise.all(found.map(({ status }) => isLeader(status?.podIP ?? '')));
-  const names = (leader: boolean) => found.filter((_, index) => leading[index] === leader);
+async function leaderLast({ gateway, before }: ScriptContext): Promise<readonly string[]> {
+  const leading = await Promise.all(before.map(({ status }) => gateway.isLeader(status?.podIP ?? '')));
+  const names = (leader: boolean) => before.filter((_, index) => leading[index] === leader);
   return [...names(false), ...names(true)].map(({ metadata }) => metadata.name);
 }

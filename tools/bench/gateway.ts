@@ -1,5 +1,12 @@
 // Calls to one etcd member over its JSON gateway, from inside the local cluster, where Pods can be dialled.
+import type { IncomingMessage } from 'node:http';
+import { Agent, request } from 'node:https';
+import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { secretFieldText } from '../../src/pki/secret-data.ts';
+import type { Api } from '../../test/support/e2e/api.ts';
+import { secretKind } from '../../test/support/e2e/kinds.ts';
+import { clientURL } from './manifests.ts';
 
 /** The timeout of one request to etcd's JSON gateway. */
 const requestTimeoutMs = 1000;
@@ -17,39 +24,57 @@ export interface ListedMember {
   readonly peerURLs: readonly string[];
 }
 
-/**
- * Posts a request to a member's JSON gateway, and resolves to the response text. Throws on an HTTP error or a timeout.
- */
-export async function callGateway(address: string, method: string, body: object = {}): Promise<string> {
-  const signal = AbortSignal.timeout(requestTimeoutMs);
-  const answer = await fetch(`http://${address}:2379/v3/${method}`, {
-    method: 'POST',
-    body: JSON.stringify(body),
-    signal,
-  });
-  if (!answer.ok) throw new Error(`${method}: ${answer.status} ${await answer.text()}`);
-  return answer.text();
-}
+/** A client of the members of one cluster, with mutual TLS. It keeps its connections. */
+export class Gateway {
+  readonly #api: Api;
+  readonly #secret: { readonly namespace: string; readonly name: string };
+  #agent: Agent | undefined;
 
-/** Lists the members. Linearizable, so it needs a quorum. */
-export async function listMembers(address: string): Promise<readonly ListedMember[]> {
-  const { members }: { members: readonly ListedMember[] } = JSON.parse(
-    await callGateway(address, 'cluster/member/list', { linearizable: true }),
-  );
-  return members;
-}
+  /** `secret` has the client certificate. It is read by the first call that finds it, because a new cluster has none. */
+  constructor(api: Api, secret: { readonly namespace: string; readonly name: string }) {
+    this.#api = api;
+    this.#secret = secret;
+  }
 
-/** A linearizable read of a key that need not exist. */
-export async function readKey(address: string): Promise<void> {
-  await callGateway(address, 'kv/range', { key: Buffer.from('a key that need not exist').toString('base64') });
-}
+  /** Posts a request to a member, and resolves to the response text. Throws on an HTTP error or a timeout. */
+  async call(address: string, method: string, body: object = {}): Promise<string> {
+    this.#agent ??= await this.#createAgent();
+    const options = { method: 'POST', agent: this.#agent, signal: AbortSignal.timeout(requestTimeoutMs) };
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(`https://${address}:2379/v3/${method}`, options, resolve).on('error', reject).end(JSON.stringify(body));
+    });
+    const answered = await text(answer);
+    if (answer.statusCode !== 200) throw new Error(`${method}: ${answer.statusCode} ${answered}`);
+    return answered;
+  }
 
-/** Whether the etcd member at this address reports itself as the leader. */
-export async function isLeader(address: string): Promise<boolean> {
-  const { header, leader }: { header: { member_id: string }; leader?: string } = JSON.parse(
-    await retryUntilSuccess(`the status of ${address}`, () => callGateway(address, 'maintenance/status')),
-  );
-  return header.member_id === leader;
+  /** Lists the members. Linearizable, so it needs a quorum. */
+  async listMembers(address: string): Promise<readonly ListedMember[]> {
+    const { members }: { members: readonly ListedMember[] } = JSON.parse(
+      await this.call(address, 'cluster/member/list', { linearizable: true }),
+    );
+    return members;
+  }
+
+  /** A linearizable read of a key that need not exist. */
+  async readKey(address: string): Promise<void> {
+    await this.call(address, 'kv/range', { key: Buffer.from('a key that need not exist').toString('base64') });
+  }
+
+  /** Whether the etcd member at this address reports itself as the leader. */
+  async isLeader(address: string): Promise<boolean> {
+    const { header, leader }: { header: { member_id: string }; leader?: string } = JSON.parse(
+      await retryUntilSuccess(`the status of ${address}`, () => this.call(address, 'maintenance/status')),
+    );
+    return header.member_id === leader;
+  }
+
+  async #createAgent(): Promise<Agent> {
+    const { data } = await this.#api.get(secretKind, this.#secret);
+    const [ca, cert, key] = ['ca.crt', 'tls.crt', 'tls.key'].map((file) => secretFieldText(data, file));
+    const servername = new URL(clientURL(this.#secret.namespace)).hostname;
+    return new Agent({ keepAlive: true, ca, cert, key, servername });
+  }
 }
 
 /** Tries again until it works: a member can be starting, or an election can be running. */

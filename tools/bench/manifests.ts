@@ -8,6 +8,9 @@ import type { SnapshotFile } from './probing.ts';
 /** The name of the etcd cluster in the benchmarks, whether the operator or the baseline script creates it. */
 export const clusterName = 'etcd';
 
+/** The Secret with the one certificate that all members and clients of the baseline cluster use. */
+export const manualTLSSecret = 'by-hand-tls';
+
 /** The namespace and name of a member of the baseline cluster, which its Pod, PVC and Service share. */
 export interface MemberName {
   readonly namespace: string;
@@ -15,11 +18,11 @@ export interface MemberName {
 }
 
 /** The fully qualified DNS name of a Service. */
-const host = ({ namespace, name }: MemberName): string => `${name}.${namespace}.svc.cluster.local`;
+export const host = ({ namespace, name }: MemberName): string => `${name}.${namespace}.svc.cluster.local`;
 /** The etcd peer URL of a member of the baseline cluster. */
-export const peerURL = (member: MemberName): string => `http://${host(member)}:2380`;
+export const peerURL = (member: MemberName): string => `https://${host(member)}:2380`;
 /** The URL of the benchmark cluster's client Service in this namespace. */
-export const clientURL = (namespace: string): string => `http://${host({ namespace, name: 'etcd-client' })}:2379`;
+export const clientURL = (namespace: string): string => `https://${host({ namespace, name: 'etcd-client' })}:2379`;
 
 /**
  * The baseline cluster's labels: those that the operator sets, so that the same tools find the Pods. Without an
@@ -74,6 +77,17 @@ export interface ManualPodOptions {
   readonly waits?: boolean;
 }
 
+/** Mutual TLS on both ports. As with the operator, a peer's address is not compared with the names of its certificate. */
+const tlsArguments = [
+  ...['--', '--peer-'].flatMap((prefix) => [
+    `${prefix}cert-file=/tls/tls.crt`,
+    `${prefix}key-file=/tls/tls.key`,
+    `${prefix}trusted-ca-file=/tls/ca.crt`,
+    `${prefix}client-cert-auth`,
+  ]),
+  '--peer-skip-client-san-verification',
+];
+
 /** Builds the etcd Pod of a member of the baseline cluster, as a person would write it without the operator. */
 export function memberPod(member: MemberName, { state, members, args = [], waits = false }: ManualPodOptions): Pod {
   const { namespace, name } = member;
@@ -107,22 +121,30 @@ export function memberPod(member: MemberName, { state, members, args = [], waits
           args: [
             `--name=${name}`,
             '--data-dir=/var/lib/etcd/data',
-            '--listen-peer-urls=http://0.0.0.0:2380',
-            '--listen-client-urls=http://0.0.0.0:2379',
+            '--listen-peer-urls=https://0.0.0.0:2380',
+            '--listen-client-urls=https://0.0.0.0:2379',
             `--initial-advertise-peer-urls=${peerURL(member)}`,
-            `--advertise-client-urls=http://${host(member)}:2379`,
+            `--advertise-client-urls=https://${host(member)}:2379`,
             `--initial-cluster=${list}`,
             `--initial-cluster-state=${state}`,
+            '--listen-metrics-urls=http://0.0.0.0:2381',
+            ...tlsArguments,
             ...args,
           ],
           envFrom: waits ? [{ configMapRef: { name } }] : [],
-          readinessProbe: { httpGet: { path: '/readyz', port: 2379 }, periodSeconds: 1, timeoutSeconds: 5 },
+          readinessProbe: { httpGet: { path: '/readyz', port: 2381 }, periodSeconds: 1, timeoutSeconds: 5 },
           resources: { requests: { cpu: '100m', memory: '256Mi' } },
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
-          volumeMounts: [{ name: 'data', mountPath: '/var/lib/etcd' }],
+          volumeMounts: [
+            { name: 'data', mountPath: '/var/lib/etcd' },
+            { name: 'tls', mountPath: '/tls' },
+          ],
         },
       ],
-      volumes: [{ name: 'data', persistentVolumeClaim: { claimName: name } }],
+      volumes: [
+        { name: 'data', persistentVolumeClaim: { claimName: name } },
+        { name: 'tls', secret: { secretName: manualTLSSecret } },
+      ],
     },
   };
 }

@@ -1,14 +1,14 @@
 // Runs inside the local cluster, where Pods can be dialled. The probe does one thing to an etcd cluster, and prints how
 // long that took. It asks every member of etcd itself, and never looks at the status of the operator.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { tlsNames } from '../../src/crd/tls-names.ts';
 import { openApi, type Api } from '../../test/support/e2e/api.ts';
 import { etcdClusters, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
 import { isReady, clusterSelector, namesOf, uidsOf, type MemberPod } from '../../test/support/e2e/members.ts';
-import { plainHTTP } from '../../test/support/e2e/tls-modes.ts';
 import { runByHand } from './by-hand.ts';
-import { listMembers, retryUntilSuccess, readKey, isLeader, callGateway } from './gateway.ts';
+import { Gateway, retryUntilSuccess } from './gateway.ts';
 import { loseVolume } from './lose-volume.ts';
-import { clusterName } from './manifests.ts';
+import { clusterName, manualTLSSecret } from './manifests.ts';
 import type { ProbeAction, ProbeResult, ProbeTask, MemberRole, Voters } from './probing.ts';
 
 /** The action that this benchmark probe performs and times, parsed from its command line. */
@@ -17,6 +17,7 @@ const { namespace, by, act, recordsVoters = false } = task;
 /** The error that makes the probe's retry loop try again while the cluster is not in the expected state. */
 const notYetError = new Error('not yet');
 await using api = await openApi('kubectl', process.env['KUBECONFIG'] ?? '');
+const gateway = new Gateway(api, { namespace, name: by === 'hand' ? manualTLSSecret : tlsNames(clusterName).client });
 console.log(JSON.stringify(await probe(api)));
 
 /**
@@ -32,7 +33,7 @@ async function probe(api: Api): Promise<ProbeResult> {
   const from = Date.now();
   const served = new AbortController();
   const changes = leader === undefined ? Promise.resolve([]) : recordVoters(before, leader, served.signal);
-  await (by === 'hand' ? runByHand({ api, namespace, before }, act, chosen) : runByOperator(api, act, chosen));
+  await (by === 'hand' ? runByHand({ api, gateway, namespace, before }, act, chosen) : runByOperator(api, act, chosen));
   const firstWriteMs = act.kind === 'restore' ? firstWrite(api).then(() => Date.now() - from) : undefined;
   await retryUntilSuccess(`${namespace}: ${voters} serving voters`, async () => {
     const found = await membersOf(api);
@@ -56,7 +57,7 @@ async function recordVoters(before: MemberPod[], leader: string, signal: AbortSi
   const changes = [{ time: Date.now(), names: namesOf(before) }];
   let asked = before.findIndex(({ metadata }) => metadata.name === leader);
   const list = () =>
-    listMembers(before[asked]?.status?.podIP ?? '').catch((error: unknown) => {
+    gateway.listMembers(before[asked]?.status?.podIP ?? '').catch((error: unknown) => {
       asked = (asked + 1) % before.length;
       throw error;
     });
@@ -77,7 +78,7 @@ async function firstWrite(api: Api): Promise<void> {
   const { spec } = await retryUntilSuccess('the client Service', () =>
     api.get(serviceKind, { namespace, name: 'etcd-client' }),
   );
-  await retryUntilSuccess('a write', () => callGateway(spec?.clusterIP ?? '', 'kv/put', { key: btoa('first') }));
+  await retryUntilSuccess('a write', () => gateway.call(spec?.clusterIP ?? '', 'kv/put', { key: btoa('first') }));
 }
 
 function allMemberPods(api: Api): Promise<readonly MemberPod[]> {
@@ -97,7 +98,7 @@ function podsGone(api: Api): Promise<void> {
 
 /** Picks the leader or a follower among the member Pods, and resolves to a list with its name. */
 async function chooseMember(found: readonly MemberPod[], who: MemberRole): Promise<readonly string[]> {
-  const leading = await Promise.all(found.map(({ status }) => isLeader(status?.podIP ?? '')));
+  const leading = await Promise.all(found.map(({ status }) => gateway.isLeader(status?.podIP ?? '')));
   const chosen = found.find((_, index) => leading[index] === (who === 'leader'));
   if (chosen === undefined) throw new Error(`${namespace} has no ${who}`);
   return [chosen.metadata.name];
@@ -108,7 +109,7 @@ async function runByOperator(api: Api, act: ProbeAction, chosen: readonly string
   const apply = async (spec: object): Promise<void> => {
     const cluster: object = {
       metadata: { name: clusterName, namespace },
-      spec: { storage: { size: '1Gi' }, tls: plainHTTP, ...spec },
+      spec: { storage: { size: '1Gi' }, ...spec },
     };
     await api.apply(etcdClusters, cluster);
   };
@@ -135,9 +136,9 @@ async function runByOperator(api: Api, act: ProbeAction, chosen: readonly string
 async function assertServes({ status }: MemberPod, found: readonly MemberPod[]): Promise<void> {
   const address = status?.podIP;
   if (address === undefined) throw notYetError;
-  const listed = await listMembers(address);
+  const listed = await gateway.listMembers(address);
   const voters = listed.map(({ name = '', isLearner }) => (isLearner === true ? 'a learner' : name));
   const names = found.map(({ metadata }) => metadata.name);
   if (voters.sort().join() !== names.sort().join()) throw notYetError;
-  await readKey(address);
+  await gateway.readKey(address);
 }

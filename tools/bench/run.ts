@@ -8,11 +8,10 @@ import { waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { isReady, memberPods, namesOf } from '../../test/support/e2e/members.ts';
 import { createNamespace, removeNamespace } from '../../test/support/e2e/namespace.ts';
 import type { TestEnv, ScenarioRun } from '../../test/support/e2e/scenario.ts';
-import { plainHTTP } from '../../test/support/e2e/tls-modes.ts';
 import { until } from '../../test/support/e2e/wait.ts';
 import { startWriter, type Writer, type WriterOptions } from '../../test/support/e2e/writer.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { clientURL, clusterName } from './manifests.ts';
+import { clientURL, clusterName, host, manualTLSSecret } from './manifests.ts';
 import type { Actor } from './probing.ts';
 
 /** A callback that prints one line of progress. */
@@ -41,10 +40,7 @@ export interface ComparedRun extends LocalRun {
   readonly writer?: Writer;
 }
 
-/**
- * Runs a benchmark trial in a new namespace that is deleted afterwards. After a failure, diagnostics are saved. A
- * cluster has http unless its spec names a mode, as has the script that it is compared with.
- */
+/** Runs a benchmark trial in a new namespace that is deleted afterwards. After a failure, diagnostics are saved. */
 export async function inNamespace<T>(
   env: LocalEnv,
   namespace: string,
@@ -55,7 +51,6 @@ export async function inNamespace<T>(
   const scenarioRun = {
     ...env,
     namespace,
-    defaultTLS: plainHTTP,
     logProgress: () => undefined,
     atEnd: (check: () => Promise<void>) => void checks.unshift(check),
   };
@@ -99,10 +94,18 @@ export async function withWriterOnEachMember<T extends ComparedRun>(
   return { ...run, writer: await startWriterOnEachMember(run, clusterName, { ...writerOptionsOf(run), name }) };
 }
 
-const writerOptionsOf = ({ by, namespace }: ComparedRun): WriterOptions => ({
-  rate: 200,
-  ...(by === 'hand' && { endpoint: clientURL(namespace) }),
-});
+/** The options with which a writer reaches the cluster. One that is made by hand has no status that says how. */
+export function writerAccessOf(run: ComparedRun): WriterOptions {
+  if (run.by === 'operator') return {};
+  const { namespace } = run;
+  const members = async () =>
+    (await memberPods(run, clusterName))
+      .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+      .map(({ metadata: { name } }) => `https://${host({ namespace, name })}:2379`);
+  return { endpoint: clientURL(namespace), secret: manualTLSSecret, members };
+}
+
+const writerOptionsOf = (run: ComparedRun): WriterOptions => ({ rate: 200, ...writerAccessOf(run) });
 
 /** Waits until the operator, if it acts, has settled the benchmark's etcd cluster, and until all Pods are Ready. */
 export async function waitUntilIdle(run: ComparedRun): Promise<void> {

@@ -197,11 +197,11 @@ func (t *traffic) watch(etcd *clientv3.Client, client int, lastWrite <-chan hist
 	}
 }
 
-// readAll records all keys of the cluster, or of a restored one at this endpoint, which has no TLS and no users.
+// readAll records all keys of the cluster, or of a restored one at this endpoint, which has no users.
 func (t *traffic) readAll(ctx context.Context, endpoint string, client int) error {
 	config := t.config()
 	if endpoint != "" {
-		config.Endpoints, config.TLS, config.Username = []string{endpoint}, nil, ""
+		config.Endpoints, config.Username = []string{endpoint}, ""
 	}
 	etcd, err := clientv3.New(config)
 	if err != nil {

@@ -11,7 +11,6 @@ import { meshPolicy } from '../../support/e2e/mesh.ts';
 import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds } from '../../support/e2e/policies.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { waitForSnapshot, createBackupClaim, createSnapshot, volumeDestination } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { waitForVersion, createSettledCluster, v36, v37 } from '../../support/e2e/version-changes.ts';
 
@@ -21,7 +20,6 @@ const spec: ClusterSpecInput = { size: 3, version: v36, inheritedMetadata, backu
 export const agentsUnderPolicies: Scenario = {
   name: 'policies-agents',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   onlyLocal: true,

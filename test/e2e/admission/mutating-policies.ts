@@ -9,7 +9,6 @@ import { clusterSelector, deletePods, memberPods, watchMaxUnavailable } from '..
 import type { MemberPod } from '../../support/e2e/members.ts';
 import { applyPolicy, mutatingPolicyKinds } from '../../support/e2e/policies.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -52,7 +51,6 @@ async function change(run: ScenarioRun, cluster: string, edit: object, has: (pod
 export const admissionOfPods: Scenario = {
   name: 'admission-pods',
   level: 'extended',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   weight: 2,
   run: async (run) => {
@@ -76,12 +74,11 @@ export const admissionOfPods: Scenario = {
 export const admissionOfObjects: Scenario = {
   name: 'admission-objects',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   causes: { replacements: 1 },
   run: async (run) => {
     const { api, namespace } = run;
-    const spec = { size: 3, tls: { peer: { mode: 'Require' } } } as const;
+    const spec = { size: 3 };
     const { writer } = await createClusterWithWriter(run, 'etcd', spec);
     const field = 'unhealthyPodEvictionPolicy';
     await mutate(run, [mutation('request.resource.group == "policy"', 'add', `/spec/${field}`, 'AlwaysAllow')]);

@@ -6,14 +6,12 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods, uidsOf } from '../../support/e2e/members.ts';
 import { applyPolicy, validatingPolicyKinds } from '../../support/e2e/policies.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 export const outdatedEndpoints: Scenario = {
   name: 'outdated-endpoints',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 }, { rate: 5 });

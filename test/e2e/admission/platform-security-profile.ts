@@ -8,7 +8,6 @@ import { memberPods } from '../../support/e2e/members.ts';
 import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds } from '../../support/e2e/policies.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { waitForSnapshot, createBackupClaim, createSnapshot, volumeDestination } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { waitForVersion, v36, v37 } from '../../support/e2e/version-changes.ts';
 import { platformUser, refuseOtherUsersPolicy, assignUsersPolicy } from '../../support/fakes/openshift.ts';
 
@@ -20,7 +19,6 @@ const wanted: ClusterSpecInput = { ...byDefault, pod };
 export const platform: Scenario = {
   name: 'platform',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   onlyLocal: true,

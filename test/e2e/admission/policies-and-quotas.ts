@@ -4,7 +4,6 @@ import { nodeKind, podKind, quotaKind } from '../../support/e2e/kinds.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds, type AnyKind } from '../../support/e2e/policies.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { waitForVersion, changeVersion, v36, v37 } from '../../support/e2e/version-changes.ts';
 
@@ -15,7 +14,6 @@ const limitRanges = core('LimitRange', 'limitranges');
 const strict: Scenario = {
   name: 'policies',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -47,7 +45,6 @@ const strict: Scenario = {
 const quota: Scenario = {
   name: 'policies-quota',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -69,7 +66,6 @@ const quota: Scenario = {
 const halfWay: Scenario = {
   name: 'policies-quota-half-way',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { namespace, api } = run;
@@ -93,7 +89,6 @@ const repository = 'registry.invalid/etcd-development/etcd';
 const mirror: Scenario = {
   name: 'policies-mirror',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -118,7 +113,6 @@ const mirror: Scenario = {
 const nodeNames: Scenario = {
   name: 'policies-node-name',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'nodes',
   run: async (run) => {
@@ -146,7 +140,6 @@ const nodeNames: Scenario = {
 const apart: Scenario = {
   name: 'policies-anti-affinity',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {

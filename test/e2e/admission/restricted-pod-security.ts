@@ -6,12 +6,10 @@ import { applyCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { podKind } from '../../support/e2e/kinds.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 
 export const restricted: Scenario = {
   name: 'restricted',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const refusal = await makeOrdinaryPod(run);

@@ -128,7 +128,6 @@ const expectLogin = (run: ScenarioRun, user: string, password: string, expected:
 export const usersByHand: Scenario = {
   name: 'authentication-by-hand',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await Promise.all([byHandWithTLS(run), byHandWithoutTLS(run)]);
@@ -143,12 +142,12 @@ async function byHandWithTLS(run: ScenarioRun): Promise<void> {
 }
 
 async function byHandWithoutTLS(run: ScenarioRun): Promise<void> {
-  await applyCluster(run, 'plain', { size: 3 });
+  await applyCluster(run, 'plain', { size: 3, tls: plainHTTP });
   await turnOnByHand(run, 'plain');
   const { status } = await waitForPlan(run, 'plain', 'AuthenticationOn');
   const message = status?.plan?.message ?? '';
   assertInvariant(/spec\.tls\.client\.mode.*Allow/.test(message), `the status says: ${message}`);
-  await applyCluster(run, 'plain', { size: 3, tls: { client: { mode: 'Allow' } } });
+  await applyCluster(run, 'plain', { size: 3, tls: { ...plainHTTP, client: { mode: 'Allow' } } });
   await staysOn(run, 'plain');
 }
 

@@ -5,7 +5,6 @@ import { etcdSnapshots, etcdSnapshotSchedules } from '../../support/e2e/kinds.ts
 import { namesOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createBackupClaim, volumeDestination } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { waitForVersion, v36, v37 } from '../../support/e2e/version-changes.ts';
@@ -16,7 +15,6 @@ const backup = { destination: volumeDestination };
 export const saved: Scenario = {
   name: 'upgrade-saved',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -47,7 +45,6 @@ export const saved: Scenario = {
 export const schedule: Scenario = {
   name: 'snapshot-schedule',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await createBackupClaim(run);

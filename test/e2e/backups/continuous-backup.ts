@@ -17,7 +17,6 @@ import {
   createSnapshot,
   volumeDestination,
 } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 
@@ -71,7 +70,6 @@ export const history: Scenario = {
 export const historyOnVolume: Scenario = {
   name: 'history-on-volume',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await createBackupClaim(run);

@@ -23,7 +23,6 @@ import { move } from '../standby/migration.ts';
 export const proxy: Scenario = {
   name: 'proxy',
   level: 'full',
-  defaultTLS: plainHTTP,
   needs: ['apt'],
   group: 'namespace',
   onlyLocal: true,
@@ -40,12 +39,12 @@ export const proxy: Scenario = {
 
 /** With the variables from admission. */
 async function migrate(run: ScenarioRun, { url }: CompanyProxy): Promise<void> {
-  await applyCluster(run, 'old', { size: 3 });
+  await applyCluster(run, 'old', { size: 3, tls: plainHTTP });
   const endpoint = (await waitUntilSettled(run, 'old')).status?.endpoint ?? '';
   await expectDirect(run, 'old', url);
   const standby = { endpoints: { urls: [endpoint] }, services: ['old-client'] };
   const source = { endpoint, urls: await memberURLs(run, 'old'), client: {} };
-  await move(run, source, () => applyCluster(run, standbyName, { size: 3, standby }));
+  await move(run, source, () => applyCluster(run, standbyName, { size: 3, tls: plainHTTP, standby }));
   await expectDirect(run, standbyName, url);
 }
 
@@ -53,7 +52,6 @@ async function migrate(run: ScenarioRun, { url }: CompanyProxy): Promise<void> {
 async function rollOut(run: ScenarioRun, server: CompanyProxy): Promise<void> {
   const withNames = (pattern: RegExp): ClusterSpecInput => ({
     size: 3,
-    tls: { peer: { mode: 'Require' } },
     pod: { labels: { proxy: 'none' }, env: proxyVariables(server).filter(({ name }) => pattern.test(name)) },
   });
   await applyCluster(run, 'etcd', withNames(/PROXY$/));
@@ -98,7 +96,6 @@ const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace
 export const operatorBehindProxy: Scenario = {
   name: 'proxy-operator',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['versitygw'],
   needs: ['apt'],
   group: 'operator',

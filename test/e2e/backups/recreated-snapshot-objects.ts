@@ -7,14 +7,12 @@ import { createNamespace, removeNamespace } from '../../support/e2e/namespace.ts
 import { createS3Credentials, startS3 } from '../../support/e2e/s3.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
 import { waitForSnapshot, expectAllWrites, snapshotUnderLoad, createSnapshot } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 export const snapshotsComeBack: Scenario = {
   name: 'snapshots-come-back',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['versitygw'],
   group: 'namespace',
   onlyLocal: true,

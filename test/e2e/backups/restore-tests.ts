@@ -11,14 +11,12 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../../support/e2e/kinds.ts';
 import { createS3Credentials, createSecret, startS3, listStoredObjects } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { fromSources, pluginIn, says } from '../plugin/status-and-report.ts';
 
 export const historyRestoreTest: Scenario = {
   name: 'history-trial',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const key = await generateX25519Identity();

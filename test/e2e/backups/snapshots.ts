@@ -7,14 +7,12 @@ import { namesOf } from '../../support/e2e/members.ts';
 import { createS3Credentials, startS3 } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { waitForSnapshot, createBackupClaim, createSnapshot } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 export const snapshot: Scenario = {
   name: 'snapshot',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
@@ -41,7 +39,6 @@ export const snapshot: Scenario = {
 export const snapshotInS3: Scenario = {
   name: 'snapshot-in-s3',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['versitygw'],
   group: 'namespace',
   onlyLocal: true,

@@ -9,7 +9,6 @@ import { memberPods, namesOf } from '../../support/e2e/members.ts';
 import { createS3Credentials, startS3, listStoredObjects } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { waitForSnapshot, createSnapshot } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { createSettledCluster } from '../../support/e2e/version-changes.ts';
 
@@ -18,7 +17,6 @@ const names = ['first', 'second', 'third'];
 export const snapshotsAfterRotation: Scenario = {
   name: 'snapshots-after-rotation',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['versitygw'],
   group: 'namespace',
   onlyLocal: true,

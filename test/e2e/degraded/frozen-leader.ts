@@ -6,14 +6,12 @@ import { conditionOf, waitUntilSettled, untilCluster } from '../../support/e2e/e
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods, freezeMember, uidsOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { expectNoOutage } from '../../support/e2e/writer.ts';
 
 export const memberStopped: Scenario = {
   name: 'member-stopped',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {

@@ -11,7 +11,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods, namesOf } from '../../support/e2e/members.ts';
 import { installOperatorVersion } from '../../support/e2e/operator.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { umbrellaChart, withShortName } from '../../support/environments/umbrella.ts';
 import { helm } from './helm-upgrade.ts';
@@ -37,7 +36,6 @@ export const helmUmbrella: Scenario = {
     const values = [
       `--set-json=etcd-operator.image=${JSON.stringify({ repository, tag })}`,
       `--set=etcd-operator.replicas=1,cluster.namespace=${run.namespace},cluster.spec.storage.size=1Gi`,
-      `--set-json=cluster.spec.tls=${JSON.stringify(plainHTTP)}`,
     ];
     await helm(run, 'install', 'shop', chart, ...values);
     await etcdctl(run, await member(run), 'put', 'saved', 'by-the-first-release');

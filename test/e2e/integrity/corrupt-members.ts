@@ -15,7 +15,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { etcdOperations } from '../../support/e2e/kinds.ts';
 import { deletePods, memberPods, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import type { Writer } from '../../support/e2e/writer.ts';
 
@@ -45,11 +44,10 @@ const whileRunning = (name: string, level: Scenario['level'], who: Who): Scenari
 
 export const corrupt: readonly Scenario[] = [
   whileRunning('corrupt-leader', 'smoke', leaderOf),
-  { ...whileRunning('corrupt-follower', 'full', followerOf), defaultTLS: plainHTTP },
+  whileRunning('corrupt-follower', 'full', followerOf),
   {
     name: 'corrupt-at-boot',
     level: 'full',
-    defaultTLS: plainHTTP,
     group: 'namespace',
     onlyLocal: true,
     run: async (run) => {
@@ -65,7 +63,6 @@ export const corrupt: readonly Scenario[] = [
   {
     name: 'corrupt-two-of-three',
     level: 'full',
-    defaultTLS: plainHTTP,
     group: 'namespace',
     onlyLocal: true,
     run: async (run) => {

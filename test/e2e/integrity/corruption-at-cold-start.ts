@@ -8,13 +8,11 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { deletePods, isReady, memberPods, waitUntilPodsGone } from '../../support/e2e/members.ts';
 import { setCordoned } from '../../support/e2e/nodes.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectThroughout } from '../../support/e2e/wait.ts';
 
 export const wrongData: Scenario = {
   name: 'wrong-data',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });

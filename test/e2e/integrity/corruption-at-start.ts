@@ -9,7 +9,6 @@ import { containerSignaller } from '../../support/e2e/histories.ts';
 import { etcdClusters } from '../../support/e2e/kinds.ts';
 import { deletePods, memberPods, namesOf, waitUntilPodsGone, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { v34, v35, v36, v37 } from '../../support/e2e/version-changes.ts';
 
 const local = { group: 'namespace', onlyLocal: true } as const;
@@ -32,7 +31,6 @@ const compactedMeanwhile: Scenario = {
   ...local,
   name: 'boot-check-compacted-meanwhile',
   level: 'full',
-  defaultTLS: plainHTTP,
   run: async (run) => {
     const leader = await createCompacted(run);
     const victim = await followerOf(run, 'etcd');
@@ -55,7 +53,6 @@ const besideDamaged: Scenario = {
   ...local,
   name: 'boot-check-beside-damaged',
   level: 'full',
-  defaultTLS: plainHTTP,
   run: async (run) => {
     await writeKeys(run, await createCompacted(run), 5);
     const victim = await leaderOf(run, 'etcd');
@@ -70,7 +67,6 @@ const large = (minor: Minor, version: string): Scenario => ({
   ...local,
   name: `boot-check-large-${minor.replace('.', '-')}`,
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: [`etcd-${minor}`],
   weight: 2,
   run: async (run) => {
@@ -136,7 +132,7 @@ const expectReplacedUnused = (run: ScenarioRun, victim: MemberPod): Promise<void
 async function countFullHashes(run: ScenarioRun): Promise<number> {
   let count = 0;
   for (const name of namesOf(await memberPods(run, 'etcd'))) {
-    const page = await run.api.raw('GET', `/api/v1/namespaces/${run.namespace}/pods/${name}:2379/proxy/metrics`);
+    const page = await run.api.raw('GET', `/api/v1/namespaces/${run.namespace}/pods/${name}:2381/proxy/metrics`);
     count += metricValue(page, 'etcd_mvcc_hash_rev_duration_seconds_count') ?? NaN;
   }
   return count;

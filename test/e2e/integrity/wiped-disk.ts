@@ -9,7 +9,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { deletePods, isReady, memberPods, waitUntilPodsGone, type MemberPod } from '../../support/e2e/members.ts';
 import { setCordoned } from '../../support/e2e/nodes.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { volumeFolderOf } from '../../support/e2e/volumes.ts';
 import { expectStays, until } from '../../support/e2e/wait.ts';
@@ -18,7 +17,6 @@ import type { Writer } from '../../support/e2e/writer.ts';
 export const wipedDisk: Scenario = {
   name: 'wiped-disk',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

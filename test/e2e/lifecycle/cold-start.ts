@@ -6,14 +6,12 @@ import { applyCluster, getCluster, waitUntilSettled } from '../../support/e2e/et
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { deletePods, memberClaims, memberPods, memberTickets, namesOf } from '../../support/e2e/members.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 export const coldStart: Scenario = {
   name: 'cold-start',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });

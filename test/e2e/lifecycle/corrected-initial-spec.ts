@@ -4,7 +4,6 @@ import { versions } from '../../../tools/build/catalog.mjs';
 import { checkMembers } from '../../support/e2e/check.ts';
 import { applyCluster, waitUntilSettled, untilCluster, type ClusterSpecInput } from '../../support/e2e/etcdcluster.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 
 const version = versions.etcd['3.6'];
 
@@ -43,7 +42,6 @@ export const correctedSpecs: readonly Scenario[] = [
   {
     name: 'corrected-specs',
     level: 'full',
-    defaultTLS: plainHTTP,
     group: 'namespace',
     run: async (run) => {
       await Promise.all([...correctAll(run, mistakes), startWithThree(run, 'size')]);
@@ -52,7 +50,6 @@ export const correctedSpecs: readonly Scenario[] = [
   {
     name: 'corrected-specs-of-pods',
     level: 'full',
-    defaultTLS: plainHTTP,
     group: 'namespace',
     run: async (run) => {
       await Promise.all(correctAll(run, mistakesOfPods));

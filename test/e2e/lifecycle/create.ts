@@ -5,12 +5,10 @@ import { checkMembers } from '../../support/e2e/check.ts';
 import { applyCluster, conditionOf, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 
 export const create: readonly Scenario[] = minorNames.map((minor) => ({
   name: `create-${minor.replace('.', '-')}`,
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: [`etcd-${minor}`],
   group: 'namespace',
   run: async (run) => {

@@ -15,13 +15,11 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { disruptionBudgetKind, claimKind, configMapKind, podKind, serviceKind } from '../../support/e2e/kinds.ts';
 import { clusterSelector, memberClaims, memberPods } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectStays, until } from '../../support/e2e/wait.ts';
 
 export const deleted: Scenario = {
   name: 'delete-and-create-again',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });
@@ -86,13 +84,12 @@ async function removeClaims(run: ScenarioRun, names: readonly string[]): Promise
 export const namespaceDeleted: Scenario = {
   name: 'delete-namespace',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (outer) => {
     const run = { ...outer, namespace: `${outer.namespace}-going` };
     const { api, namespace } = run;
     await run.kubectl(['create', 'namespace', namespace]);
-    await applyCluster(run, 'etcd', { size: 3, tls: {}, storage: { retention: { whenDeleted: 'Delete' } } });
+    await applyCluster(run, 'etcd', { size: 3, storage: { retention: { whenDeleted: 'Delete' } } });
     await waitUntilSettled(run, 'etcd');
     await run.kubectl(['delete', 'namespace', namespace, '--wait=false']);
     const phases = new Set<string | undefined>();

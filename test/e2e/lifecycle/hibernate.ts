@@ -5,14 +5,12 @@ import { applyCluster, conditionOf, getCluster, waitForPlan, waitUntilSettled } 
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberClaims, memberPods, namesOf, uidsOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 
 export const hibernate: Scenario = {
   name: 'hibernate',
   level: 'extended',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: (run) => sleepAndWake(run, 'same', { before: 3, after: 3 }),
 };
@@ -20,7 +18,6 @@ export const hibernate: Scenario = {
 export const hibernateAndResize: Scenario = {
   name: 'hibernate-and-resize',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: (run) =>
     Promise.all([

@@ -5,7 +5,6 @@ import { applyCluster, deleteCluster, waitUntilSettled } from '../../support/e2e
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods, uidsOf } from '../../support/e2e/members.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { expectStays } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
@@ -13,7 +12,6 @@ import { startWriter } from '../../support/e2e/writer.ts';
 export const orphaned: Scenario = {
   name: 'orphaned',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     // Delete: orphans keep their data all the same.

@@ -4,13 +4,11 @@ import { applyCluster, conditionOf, waitForPlan, waitUntilSettled } from '../../
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { deletePods, memberClaims, memberPods } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectStays, until } from '../../support/e2e/wait.ts';
 
 export const paused: Scenario = {
   name: 'paused',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 1, paused: true });

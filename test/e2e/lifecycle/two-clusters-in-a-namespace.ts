@@ -4,14 +4,12 @@ import { applyCluster, deleteCluster, getCluster, waitUntilSettled } from '../..
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 export const sideBySide: Scenario = {
   name: 'side-by-side',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     // One name is the beginning of the other: selectors that match by prefix would mix them up.

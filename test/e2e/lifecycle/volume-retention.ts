@@ -6,14 +6,12 @@ import { applyCluster, deleteCluster, getCluster, waitUntilSettled } from '../..
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberClaims, memberPods, namesOf, uidsOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectStays, until } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 
 export const retention: Scenario = {
   name: 'retention',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await Promise.all([adopted(run), ignored(run), deleted(run), inForeground(run)]);

@@ -7,18 +7,16 @@ import { applyCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 
 /** TEST-NET-1: nobody is there. */
-const strayURL = 'http://192.0.2.1:2380';
+const strayURL = 'https://192.0.2.1:2380';
 
 export const byHand: Scenario = {
   name: 'by-hand',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await Promise.all(['removed', 'added'].map((name) => applyCluster(run, name, { size: 3 })));

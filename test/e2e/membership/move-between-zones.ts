@@ -6,7 +6,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { nodeKind } from '../../support/e2e/kinds.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 
 const label = 'topology.kubernetes.io/zone';
@@ -14,7 +13,6 @@ const label = 'topology.kubernetes.io/zone';
 export const zones: Scenario = {
   name: 'zones',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   // Elsewhere all nodes may be in one zone, or in none.
   onlyLocal: true,

@@ -6,7 +6,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import { drain, nodeNames, setCordoned } from '../../support/e2e/nodes.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { expectNoOutage, startWriter } from '../../support/e2e/writer.ts';
@@ -14,7 +13,6 @@ import { expectNoOutage, startWriter } from '../../support/e2e/writer.ts';
 export const drained: Scenario = {
   name: 'drain',
   level: 'extended',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await Promise.all([applyCluster(run, 'single', { size: 1 }), applyCluster(run, 'etcd', { size: 3 })]);
@@ -31,7 +29,6 @@ export const drained: Scenario = {
 export const drainedAmidGrowth: Scenario = {
   name: 'drain-amid-growth',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

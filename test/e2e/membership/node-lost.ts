@@ -6,7 +6,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import { expendableNode, loseNode, infrastructureNode } from '../../support/e2e/nodes.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { waitForVersion, waitForPartialRollout, v36, v37 } from '../../support/e2e/version-changes.ts';
 import type { Writer } from '../../support/e2e/writer.ts';
@@ -16,7 +15,6 @@ const impatient = { size: 3, recovery: { replaceAfter: '10s' } };
 export const nodeLost: Scenario = {
   name: 'node-lost',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'nodes',
   run: async (run) => {

@@ -8,7 +8,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods, uidsOf } from '../../support/e2e/members.ts';
 import { partitionNode, expendableNode, infrastructureNode } from '../../support/e2e/nodes.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectNoOutage, startWriter, type Writer } from '../../support/e2e/writer.ts';
 
 const names = ['follower', 'leader', 'scaled', 'replaced'] as const;
@@ -18,7 +17,6 @@ const impatient: ClusterSpecInput = { size: 3, recovery: { replaceAfter: '10s' }
 export const nodeCut: Scenario = {
   name: 'node-cut',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     const node = await expendableNode(run);

@@ -14,14 +14,12 @@ import {
   zonalVolumes,
 } from '../../support/e2e/placement.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 
 export const placementFive: Scenario = {
   name: 'placement-five',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await shortenRebalanceDelay(run);

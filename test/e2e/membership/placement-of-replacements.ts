@@ -18,7 +18,6 @@ import {
   useUnevenNodesWithoutZones,
 } from '../../support/e2e/placement.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { loseVolume } from '../../support/e2e/volumes.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
@@ -26,7 +25,6 @@ import { startWriter } from '../../support/e2e/writer.ts';
 export const placementReplacements: Scenario = {
   name: 'placement-replacements',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await useUnevenNodesWithoutZones(run);
@@ -46,7 +44,6 @@ export const placementReplacements: Scenario = {
 export const placementRequired: Scenario = {
   name: 'placement-required',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await Promise.all(['node1', 'node2'].map((node) => fillNode(run, node, 0.4)));

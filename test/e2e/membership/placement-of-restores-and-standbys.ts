@@ -19,13 +19,11 @@ import {
 } from '../../support/e2e/placement.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createBackupClaim, restoreFirstSnapshot, snapshotUnderLoad } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 
 export const placementStandby: Scenario = {
   name: 'placement-standby',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await Promise.all(['node1', 'node2'].map((node) => fillNode(run, node, 0.4)));
@@ -40,7 +38,6 @@ export const placementStandby: Scenario = {
 export const placementRestore: Scenario = {
   name: 'placement-restore',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await useUnevenNodesWithoutZones(run);
@@ -65,7 +62,9 @@ export const placementRestore: Scenario = {
 };
 
 async function expectStandbySpreads(run: ScenarioRun, name: string, spec: ClusterSpecInput): Promise<void> {
-  const standby = { endpoints: { urls: [`http://source-client.${run.namespace}.svc:2379`] } };
+  const standby = {
+    endpoints: { urls: [`https://source-client.${run.namespace}.svc:2379`], tlsSecret: 'source-client-tls' },
+  };
   await applyCluster(run, name, { size: 3, standby, ...spec });
   await waitForPlan(run, name, 'Following');
   await expectPodsPerNode(run, '1/1/1', name);

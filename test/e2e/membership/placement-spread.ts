@@ -7,13 +7,11 @@ import {
   useUnevenNodesWithoutZones,
 } from '../../support/e2e/placement.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 
 export const placementSpread: Scenario = {
   name: 'placement-spread',
   level: 'extended',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await useUnevenNodesWithoutZones(run);

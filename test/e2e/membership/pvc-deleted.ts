@@ -7,14 +7,12 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { claimKind } from '../../support/e2e/kinds.ts';
 import { memberPods, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { expectThroughout, until } from '../../support/e2e/wait.ts';
 
 export const claimDeleted: Scenario = {
   name: 'claim-deleted',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

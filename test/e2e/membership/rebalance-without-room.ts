@@ -16,14 +16,12 @@ import {
   waitForRebalance,
 } from '../../support/e2e/placement.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { expectThroughout, type Observation } from '../../support/e2e/wait.ts';
 
 export const rebalanceWithoutRoom: Scenario = {
   name: 'rebalance-without-room',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await shortenRebalanceDelay(run);

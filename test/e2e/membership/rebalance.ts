@@ -26,7 +26,6 @@ import {
   zonalVolumes,
 } from '../../support/e2e/placement.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { expectStays, until } from '../../support/e2e/wait.ts';
 import { fromSources } from '../plugin/status-and-report.ts';
@@ -36,7 +35,6 @@ const automatic = { size: 3, placement: { rebalance: 'Automatic' } } as const;
 export const rebalanceAfterDrain: Scenario = {
   name: 'rebalance-after-drain',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await shortenRebalanceDelay(run);
@@ -67,7 +65,6 @@ export const rebalanceAfterDrain: Scenario = {
 export const rebalanceAfterZoneOutage: Scenario = {
   name: 'rebalance-after-zone-outage',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await shortenRebalanceDelay(run);
@@ -88,7 +85,6 @@ export const rebalanceAfterZoneOutage: Scenario = {
 export const zoneWarning: Scenario = {
   name: 'placement-zone-warning',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await setZones(run, twoZones);

@@ -2,7 +2,6 @@
 // never is.
 import type { Scenario } from '../../support/e2e/scenario.ts';
 import { runResizeSequence } from '../../support/e2e/sizes.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 
 const fromOne: Scenario = {
   name: 'scale-from-one',
@@ -14,7 +13,6 @@ const fromOne: Scenario = {
 const again: Scenario = {
   name: 'scale-again',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.4'],
   group: 'namespace',
   // 3.4 is the one that goes by other rules.

@@ -6,7 +6,6 @@ import { applyCluster, conditionOf, getCluster, waitForPlan, waitUntilSettled } 
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberClaims, memberPods, namesOf, uidsOf, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { loseClaim } from '../../support/e2e/volumes.ts';
 import { expectStays, until } from '../../support/e2e/wait.ts';
@@ -15,7 +14,6 @@ import { startWriter } from '../../support/e2e/writer.ts';
 export const volumesLost: Scenario = {
   name: 'volumes-lost',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.4'],
   group: 'namespace',
   run: async (run) => {

@@ -8,7 +8,6 @@ import { memberPods, uidsOf } from '../../support/e2e/members.ts';
 import { memberProxyPolicy } from '../../support/e2e/mesh.ts';
 import { applyPolicy, mutatingPolicyKinds } from '../../support/e2e/policies.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -17,7 +16,6 @@ const flag = '/dev/shm/unready';
 export const unreadySidecar: Scenario = {
   name: 'unready-sidecar',
   level: 'extended',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {

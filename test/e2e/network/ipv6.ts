@@ -25,7 +25,6 @@ import { requestSwitch, standbyName, waitForSwitch, waitUntilReadyToSwitch } fro
 export const ipv6: Scenario = {
   name: 'ipv6',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7', 'versitygw'],
   needs: ['ipv6'],
   group: 'namespace',
@@ -72,11 +71,11 @@ async function backUpAndRestore(run: ScenarioRun, writer: Writer, destination: D
 }
 
 async function migrate(run: ScenarioRun): Promise<void> {
-  await applyCluster(run, 'old', { size: 1 });
+  await applyCluster(run, 'old', { size: 1, tls: plainHTTP });
   await waitUntilSettled(run, 'old');
   const { spec } = await run.api.get(serviceKind, { namespace: run.namespace, name: 'old-client' });
   const standby = { endpoints: { urls: [`http://[${spec?.clusterIP}]:2379`] }, services: ['old-client'] };
-  await applyCluster(run, standbyName, { size: 3, standby });
+  await applyCluster(run, standbyName, { size: 3, tls: plainHTTP, standby });
   await waitUntilReadyToSwitch(run);
   await etcdctl(run, 'svc/old-client', 'put', 'key', 'replicated');
   await waitForSwitch(run, await requestSwitch(run));

@@ -9,7 +9,6 @@ import { serviceKind } from '../../support/e2e/kinds.ts';
 import { expectPodsRecreated, memberPods } from '../../support/e2e/members.ts';
 import { installEarlierRelease, replaceOperator, waitUntilObserved } from '../../support/e2e/operator-upgrades.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { expectThroughout, until } from '../../support/e2e/wait.ts';
 import { LaggingLoadBalancer } from '../../support/load-balancer.ts';
@@ -36,7 +35,6 @@ function changeOperator(run: ScenarioRun, change: Promise<unknown>): Promise<unk
 export const loadBalancer: Scenario = {
   name: 'load-balancer',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'operator',
   onlyLocal: true,
   prepare: buildEarlierRelease,

@@ -27,7 +27,6 @@ const app = (name: string) => ({ podSelector: { matchLabels: { [labels.name]: na
 export const networkPolicy: Scenario = {
   name: 'network-policy',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   async run(run) {
@@ -66,11 +65,12 @@ async function migration(run: ScenarioRun): Promise<void> {
   const clients = [app('application')];
   await applyCluster(run, 'old', {
     size: 1,
+    tls: plainHTTP,
     networkPolicy: { enabled: true, clients: [...clients, app('etcd-feeder')] },
   });
   const endpoint = (await waitUntilSettled(run, 'old')).status?.endpoint ?? '';
   const standby = { endpoints: { urls: [endpoint] }, services: ['old-client'] };
-  await applyCluster(run, standbyName, { size: 3, standby, networkPolicy: { enabled: true, clients } });
+  await applyCluster(run, standbyName, { size: 3, tls: plainHTTP, standby, networkPolicy: { enabled: true, clients } });
   await waitUntilReadyToSwitch(run);
   await waitForSwitch(run, await requestSwitch(run));
   for (const name of ['application', 'unlisted'])

@@ -4,7 +4,6 @@ import { setStartDelay } from '../../support/e2e/cloud.ts';
 import { applyCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { dialPhases, type DialPhase } from '../../support/e2e/writer.ts';
 
@@ -15,7 +14,6 @@ const slowMs = 1000;
 export const newConnections: Scenario = {
   name: 'new-connections',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   weight: 2,
   async run(run) {

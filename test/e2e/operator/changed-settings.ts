@@ -5,7 +5,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { deletePods, memberPods, uidsOf, waitUntilPodsGone, watchMaxUnavailable } from '../../support/e2e/members.ts';
 import { operatorNamespace } from '../../support/e2e/operator.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -18,7 +17,6 @@ const pullSecret = '--etcd-image-pull-secrets=no-such-secret';
 export const operatorSettings: Scenario = {
   name: 'operator-settings',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'operator',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

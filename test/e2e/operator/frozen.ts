@@ -7,7 +7,6 @@ import { applyCluster, waitUntilUnlisted, waitUntilSettled } from '../../support
 import { prepareOwnerFreeze, waitForOtherOwner } from '../../support/e2e/operator.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { waitForAct } from '../../support/e2e/steps.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { loseClaim } from '../../support/e2e/volumes.ts';
 import { expectNoOutage, startWriter } from '../../support/e2e/writer.ts';
 
@@ -32,7 +31,6 @@ const touchy = [
 export const operatorFrozen: Scenario = {
   name: 'operator-frozen',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'operator',
   onlyLocal: true,
   run: async (run) => {

@@ -7,7 +7,6 @@ import { killOperator, waitForOtherOwner } from '../../support/e2e/operator.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { runResizeStorm, runResizeSequence } from '../../support/e2e/sizes.ts';
 import { waitForAct } from '../../support/e2e/steps.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 
 /** Resolves when the operator is to be killed. */
 type Moment = (run: ScenarioRun) => Promise<void>;
@@ -37,7 +36,6 @@ const amidScaling: Moment = async (run) => {
 export const operatorKilled: Scenario = {
   name: 'operator-killed',
   level: 'extended',
-  defaultTLS: plainHTTP,
   group: 'operator',
   run: async (run) => {
     const work = Promise.all([born(run, 'born'), runResizeSequence(run, 'walked', { sizes: [1, 3, 1] })]);
@@ -48,7 +46,6 @@ export const operatorKilled: Scenario = {
 export const operatorKilledOften: Scenario = {
   name: 'operator-killed-often',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'operator',
   weight: 3,
   run: async (run) => {

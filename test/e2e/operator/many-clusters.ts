@@ -4,7 +4,6 @@ import { checkMembers } from '../../support/e2e/check.ts';
 import { applyCluster, deleteCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { memberClaims, memberPods, namesOf } from '../../support/e2e/members.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 const wishes = Array.from({ length: 20 }, (_, index) => ({
@@ -15,7 +14,6 @@ const wishes = Array.from({ length: 20 }, (_, index) => ({
 export const twenty: Scenario = {
   name: 'twenty',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const storage = { retention: { whenDeleted: 'Delete' } } as const;

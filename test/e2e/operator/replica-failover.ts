@@ -18,7 +18,6 @@ import {
   ownerNode,
 } from '../../support/e2e/operator.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { waitTimeoutSeconds, until } from '../../support/e2e/wait.ts';
 import { findInterleavedWrites } from '../../support/write-order.ts';
 
@@ -27,7 +26,6 @@ const ofOperator = ['--namespace', operatorNamespace];
 export const operatorReplicas: Scenario = {
   name: 'operator-replicas',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     const teams = await createTeams(run, await threeReplicas(run));

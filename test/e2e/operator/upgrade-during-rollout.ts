@@ -13,7 +13,6 @@ import {
   restartFingerprints,
 } from '../../support/e2e/operator-upgrades.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { v36, v37, waitForVersion } from '../../support/e2e/version-changes.ts';
 
@@ -30,7 +29,6 @@ export const upgradeDuringRollout: Scenario = {
   name: 'operator-upgrade-during-rollout',
   level: 'full',
   builds: ['etcd-3.7'],
-  defaultTLS: plainHTTP,
   group: 'operator',
   onlyLocal: true,
   prepare: buildEarlierRelease,

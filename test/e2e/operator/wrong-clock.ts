@@ -11,7 +11,6 @@ import { memberPods, namesOf } from '../../support/e2e/members.ts';
 import { operatorNamespace } from '../../support/e2e/operator.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createBackupClaim, createSnapshot, waitForSnapshot } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace];
@@ -26,7 +25,6 @@ const rounds = [
 export const wrongClock: Scenario = {
   name: 'wrong-clock',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'operator',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 1, tls: { ...modes, duration: '1d', renewBefore: '1h' } });

@@ -13,7 +13,6 @@ import {
   zonalVolumes,
 } from '../../support/e2e/placement.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 
 const taint = 'taint node node2 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute';
@@ -21,7 +20,6 @@ const taint = 'taint node node2 node.kubernetes.io/out-of-service=nodeshutdown:N
 export const nodeDead: Scenario = {
   name: 'node-dead',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   run: async (run) => {
     await moveOperatorToSafeNode(run);

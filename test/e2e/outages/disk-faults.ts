@@ -17,7 +17,6 @@ import {
   expectMemberHasWrites,
   waitForSnapshot,
 } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { v34, v35, v37 } from '../../support/e2e/version-changes.ts';
 import { volumeFolderOf } from '../../support/e2e/volumes.ts';
@@ -216,7 +215,6 @@ const sideBySide = 4;
 export const diskOutages: Scenario = {
   name: 'disk-outages',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   needs: ['loop'],
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],

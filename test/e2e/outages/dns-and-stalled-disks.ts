@@ -5,7 +5,6 @@ import { getCluster, untilCluster, waitUntilSettled, type ClusterSpecInput } fro
 import { memberPods, uidsOf, type MemberPod } from '../../support/e2e/members.ts';
 import { localClusterOf } from '../../support/e2e/nodes.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { expectStays, expectThroughout, until } from '../../support/e2e/wait.ts';
 
@@ -57,7 +56,6 @@ async function keepsRestartedFollower(run: ScenarioRun, cluster: string): Promis
 export const dnsOutage: Scenario = {
   name: 'dns-outage',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   builds: ['etcd-3.4'],
   run: async (run) => {
@@ -85,7 +83,6 @@ export const dnsOutage: Scenario = {
 export const stalledDisks: Scenario = {
   name: 'stalled-disks',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {

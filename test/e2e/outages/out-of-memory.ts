@@ -6,7 +6,6 @@ import { applyCluster, getCluster, waitUntilSettled } from '../../support/e2e/et
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { isReady, memberPods, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -18,7 +17,6 @@ const withLimit = (memory: string) => ({
 export const outOfMemory: Scenario = {
   name: 'out-of-memory',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   weight: 2,
   run: async (run) => {

@@ -8,7 +8,6 @@ import { waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { isReady, memberPods, namesOf, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { volumeFolderOf } from '../../support/e2e/volumes.ts';
 import { until } from '../../support/e2e/wait.ts';
@@ -19,7 +18,6 @@ const cuts = 2;
 export const powerCut: Scenario = {
   name: 'power-cut',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'nodes',
   needs: ['loop'],
   run: async (run) => {

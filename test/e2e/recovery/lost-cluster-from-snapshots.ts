@@ -19,7 +19,6 @@ import { memberClaims } from '../../support/e2e/members.ts';
 import { createS3Credentials, startS3 } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createBackupClaim, volumeDestination } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { runShell } from '../../support/tenants/scenario.ts';
 import { commandsIn } from '../../support/wording.ts';
@@ -37,7 +36,6 @@ export const lostCluster: Scenario = {
     const etcdc = pluginIn(run, folder);
     const spec = {
       size: 1,
-      tls: plainHTTP,
       backup: { destination: await startS3(run) },
       storage: { retention: { whenDeleted: 'Delete' } },
     } as const;
@@ -88,7 +86,6 @@ export const lostClusterWithoutPolicy: Scenario = {
     const encryption = { recipients: [await identityToRecipient(key)] };
     const spec = {
       size: 1,
-      tls: plainHTTP,
       backup: { destination: volumeDestination, encryption, history: {} },
       storage: { retention: { whenDeleted: 'Delete' } },
     } as const;

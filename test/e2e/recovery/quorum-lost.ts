@@ -6,7 +6,6 @@ import { applyCluster, waitUntilSettled, type ClusterSpecInput } from '../../sup
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { loseFollowers, requestQuorumRecovery, type Survivor } from '../../support/e2e/lost-quorum.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { waitForPartialRollout, v36, v37 } from '../../support/e2e/version-changes.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 
@@ -39,7 +38,6 @@ export const quorumLostWithUsers: Scenario = {
 export const quorumLostAmidUpgrade: Scenario = {
   name: 'quorum-lost-amid-upgrade',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: (run) =>

@@ -22,7 +22,6 @@ import {
   restoreFirstSnapshot,
   snapshotUnderLoad,
 } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { v34, v35, v37 } from '../../support/e2e/version-changes.ts';
 import type { Write } from '../../support/e2e/writer.ts';
@@ -52,7 +51,6 @@ export const restore: Scenario = {
 export const restoreOfEachMinor: Scenario = {
   name: 'restore-of-each-minor',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -74,7 +72,6 @@ export const restoreOfEachMinor: Scenario = {
 export const restoreElsewhere: Scenario = {
   name: 'restore-elsewhere',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['versitygw'],
   group: 'namespace',
   onlyLocal: true,
@@ -109,7 +106,6 @@ export const restoreElsewhere: Scenario = {
 export const restoreInPlace: Scenario = {
   name: 'restore-in-place',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

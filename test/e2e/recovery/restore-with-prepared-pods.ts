@@ -27,7 +27,6 @@ import {
   snapshotUnderLoad,
   volumeDestination,
 } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until, untilWatched } from '../../support/e2e/wait.ts';
 import { startWriter, type Write } from '../../support/e2e/writer.ts';
@@ -68,7 +67,6 @@ function requiredAntiAffinity(cluster: string, matchExpressions: readonly object
 const withAntiAffinity: Scenario = {
   name: 'restore-anti-affinity',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
@@ -88,7 +86,6 @@ const withAntiAffinity: Scenario = {
 const withFullQuota: Scenario = {
   name: 'restore-full-quota',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { api, namespace } = run;
@@ -120,7 +117,6 @@ const missingVariable = { name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'mis
 const interrupted: Scenario = {
   name: 'restore-interrupted',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'operator',
   run: async (run) => {
     const { api, namespace } = run;
@@ -179,7 +175,6 @@ async function followAction(run: ScenarioRun, bindings: AnyKind, clusterID: stri
 const unproven: Scenario = {
   name: 'restore-unproven',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
@@ -220,7 +215,6 @@ const unproven: Scenario = {
 const refusedByRuntime: Scenario = {
   name: 'restore-refused-by-runtime',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {

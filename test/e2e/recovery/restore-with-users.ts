@@ -41,7 +41,6 @@ const restore = { source: 'Snapshot', snapshotName: 'first' } as const;
 export const restoreWithUsers: Scenario = {
   name: 'restore-with-users',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     await createSecret(run, 'login', { password: 'first-password' });
@@ -63,7 +62,7 @@ export const restoreWithUsers: Scenario = {
  */
 async function beside(run: ScenarioRun, written: readonly Write[]): Promise<void> {
   const spec = { size: 3, bootstrap: { restore } };
-  await applyCluster(run, 'again', spec);
+  await applyCluster(run, 'again', { ...spec, tls: plainHTTP });
   await waitForPlan(run, 'again', 'SnapshotHasAuth');
   await applyCluster(run, 'again', { ...spec, tls: { client: { mode: 'Allow' }, peer: { mode: 'Require' } } });
   const { status } = await waitUntilSettled(run, 'again');

@@ -18,7 +18,6 @@ import { deletePods, memberClaims, memberPods, remainingPods } from '../../suppo
 import { createS3Credentials, createSecret, startS3 } from '../../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createSnapshot, waitForSnapshot } from '../../support/e2e/snapshots.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
@@ -38,7 +37,6 @@ const withKeyIn = (secretName: string) =>
 export const podAdditions: Scenario = {
   name: 'pod-additions',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   async run(run) {
     const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });

@@ -11,7 +11,6 @@ import {
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { expectPodsRecreated, memberPods, watchMaxUnavailable, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -21,7 +20,6 @@ const more = { ...requests, cpu: '80m' };
 export const resize: Scenario = {
   name: 'resize',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', {

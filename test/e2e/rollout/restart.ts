@@ -7,7 +7,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { etcdOperations } from '../../support/e2e/kinds.ts';
 import { expectPodsRecreated, memberPods, uidsOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -17,7 +16,6 @@ const maintenance = { windows: [{ schedule: '0 0 1 1 *', timeZone: 'Europe/Berli
 export const restart: Scenario = {
   name: 'restart',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
@@ -45,7 +43,6 @@ export const restart: Scenario = {
 export const restartOfOne: Scenario = {
   name: 'restart-of-one',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names: before, writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });

@@ -7,7 +7,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { podKind } from '../../support/e2e/kinds.ts';
 import { memberPods, namesOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { expectStays, untilWatched } from '../../support/e2e/wait.ts';
 
@@ -16,7 +15,6 @@ const recovery = { replaceAfter: '30s' };
 export const sidecars: Scenario = {
   name: 'sidecars',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {

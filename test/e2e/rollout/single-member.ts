@@ -7,7 +7,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { deletePods, isReady, memberPods, type MemberPod } from '../../support/e2e/members.ts';
 import { nodeNames } from '../../support/e2e/nodes.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 const hostname = 'kubernetes.io/hostname';
@@ -24,7 +23,6 @@ const alone = {
 export const onlyMember: Scenario = {
   name: 'only-member',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const [node = ''] = await nodeNames(run);

@@ -7,7 +7,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { podKind } from '../../support/e2e/kinds.ts';
 import { expectPodsRecreated, memberPods, remainingPods, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { untilWatched } from '../../support/e2e/wait.ts';
 
@@ -16,7 +15,6 @@ const slowStartSeconds = 240;
 export const slowRollout: Scenario = {
   name: 'slow-rollout',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   async run(run) {
     await setStartDelay(run, 0);
@@ -43,7 +41,6 @@ const secondsToStart = ({ metadata, status }: MemberPod): number =>
 export const wrongSpecStops: Scenario = {
   name: 'wrong-spec-stops-early',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   causes: { stalls: ['RolloutStalled'] },
   async run(run) {

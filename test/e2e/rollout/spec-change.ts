@@ -20,7 +20,6 @@ import {
   watchMaxUnavailable,
 } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -60,7 +59,6 @@ export const changeOfThree: Scenario = {
 export const changeThatFails: Scenario = {
   name: 'change-that-fails',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
@@ -83,7 +81,6 @@ export const changeThatFails: Scenario = {
 export const changeOfFive: Scenario = {
   name: 'change-of-five',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 5 });
@@ -152,7 +149,6 @@ async function wrong(
 export const changeOfOne: Scenario = {
   name: 'change-of-one',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names: before, writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });

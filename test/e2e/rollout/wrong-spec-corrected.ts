@@ -8,7 +8,6 @@ import { memberClaims, memberPods, uidsOf } from '../../support/e2e/members.ts';
 import { celContainer, jsonPatchAdd, sleepUntilSigtermScript } from '../../support/e2e/mesh.ts';
 import { applyPolicy, mutatingPolicyKinds } from '../../support/e2e/policies.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -22,7 +21,6 @@ const maintenance = { windows: [{ schedule: '0 0 29 2 *', duration: '1m' }] };
 export const failedChange: Scenario = {
   name: 'failed-change',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   causes: { stalls: ['RolloutStalled'] },
@@ -47,7 +45,6 @@ export const failedChange: Scenario = {
 export const correction: Scenario = {
   name: 'correction',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   causes: { stalls: ['RolloutStalled', 'Unreachable', 'SidecarFailing'] },
@@ -115,7 +112,7 @@ async function applyFaultPolicy(run: ScenarioRun): Promise<void> {
     failingProbe,
   );
   const etcd = 'object.spec.containers[0]';
-  const onLoopback = `${etcd}.args.map(a, a.startsWith("--listen-peer-urls=") ? "--listen-peer-urls=http://127.0.0.1:2380" : a)`;
+  const onLoopback = `${etcd}.args.map(a, a.startsWith("--listen-peer-urls=") ? "--listen-peer-urls=https://127.0.0.1:2380" : a)`;
   const patches: Record<Fault, readonly string[]> = {
     unready: [jsonPatchAdd('containers/-', mesh)],
     // No DNS server listens in the Pod.

@@ -17,7 +17,6 @@ import { requestSwitch, run, standbyName, waitForSwitch, waitUntilReadyToSwitch 
 export const moveInRollback: Scenario = {
   name: 'move-in-rollback',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   async run(scenarioRun) {
@@ -32,7 +31,12 @@ export const moveInRollback: Scenario = {
       members: () => Promise.resolve(urls),
       rate: 12,
     });
-    const spec = { size: 3, storage: { size: '5Gi' }, standby: { endpoints: { urls }, services: ['etcd'] } };
+    const spec = {
+      size: 3,
+      storage: { size: '5Gi' },
+      tls: plainHTTP,
+      standby: { endpoints: { urls }, services: ['etcd'] },
+    };
     await applyCluster(scenarioRun, standbyName, spec);
     await runDocumented(scenarioRun, folder, /^kubectl .* > old\.yaml\n.*/m);
     await waitUntilReadyToSwitch(scenarioRun);

@@ -139,18 +139,17 @@ const withPeerIssuer: Scenario = {
 const fromOurs: Scenario = {
   name: 'move-in-apiserver',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   async run(run) {
-    await applyCluster(run, 'old', { size: 3 });
+    await applyCluster(run, 'old', { size: 3, tls: plainHTTP });
     const endpoint = (await waitUntilSettled(run, 'old')).status?.endpoint ?? '';
     const source = { endpoint, urls: await memberURLs(run, 'old'), client: {} };
     await using site = siteOf(run);
     await using ended = new AsyncDisposableStack();
     const server = await startApiserverOver([`--etcd-servers=http://${await site.address('old-client:2379')}`]);
     ended.defer(() => server.stop());
-    const spec = { size: 3, ...following([endpoint], 'old-client') };
+    const spec = { size: 3, tls: plainHTTP, ...following([endpoint], 'old-client') };
     await underWatch(run, server.kubeconfig, () => move(run, source, () => applyCluster(run, standbyName, spec)));
   },
 };

@@ -6,7 +6,6 @@ import { getCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberClaims } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { capacity, playDriver, requested } from './volumes-grow.ts';
@@ -18,7 +17,6 @@ const seconds = 400;
 export const storageGrows: Scenario = {
   name: 'storage-grows',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   async run(run) {

@@ -16,7 +16,6 @@ import {
   memberPods,
 } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 import { capacity, playDriver, requested } from './volumes-grow.ts';
@@ -24,7 +23,6 @@ import { capacity, playDriver, requested } from './volumes-grow.ts';
 export const databaseFull: Scenario = {
   name: 'database-full',
   level: 'extended',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3, etcd: { backendQuota: '32Mi' } });
@@ -59,7 +57,6 @@ async function overfilled(run: ScenarioRun, member: string): Promise<Stored<Etcd
 export const databaseTooSmall: Scenario = {
   name: 'database-too-small',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   // A driver of somebody else would do it itself.
   onlyLocal: true,
@@ -89,7 +86,6 @@ const withQuota = (backendQuota: string) => ({ size: 3, etcd: { backendQuota } }
 export const quotaBelowData: Scenario = {
   name: 'quota-below-data',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', withQuota('64Mi'));
@@ -123,7 +119,6 @@ export const quotaBelowData: Scenario = {
 export const quotaOutsideWindow: Scenario = {
   name: 'quota-outside-window',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const hour = (new Date().getUTCHours() + 12) % 24;

@@ -6,7 +6,6 @@ import { applyCluster, getCluster, waitUntilSettled } from '../../support/e2e/et
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 
 type Medium = 'Disk' | 'Memory';
@@ -14,7 +13,6 @@ type Medium = 'Disk' | 'Memory';
 export const medium: Scenario = {
   name: 'medium',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

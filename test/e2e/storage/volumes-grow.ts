@@ -11,7 +11,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { storageClassKind } from '../../support/e2e/kinds.ts';
 import { remainingPods, expectPodsRecreated, memberClaims, memberPods, namesOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { until } from '../../support/e2e/wait.ts';
 
@@ -20,7 +19,6 @@ const fixedClass = 'volumes-move-fixed';
 export const volumesGrow: Scenario = {
   name: 'volumes-grow',
   level: 'extended',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   // A driver of somebody else would do it itself.
   onlyLocal: true,
@@ -35,7 +33,6 @@ export const volumesGrow: Scenario = {
 export const volumesMove: Scenario = {
   name: 'volumes-move',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   // Elsewhere the provisioner has another name.
   onlyLocal: true,

@@ -6,7 +6,6 @@ import { applyCluster, waitForPlan, waitUntilSettled } from '../../support/e2e/e
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberClaims, memberPods, uidsOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { expectStays } from '../../support/e2e/wait.ts';
 import { capacity } from './volumes-grow.ts';
@@ -20,7 +19,6 @@ const megabytes = 56;
 export const volumesShrink: Scenario = {
   name: 'volumes-shrink',
   level: 'full',
-  defaultTLS: plainHTTP,
   needs: ['loop'],
   group: 'namespace',
   onlyLocal: true,

@@ -8,7 +8,6 @@ import { applyCluster, getCluster, waitUntilSettled } from '../../support/e2e/et
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods, namesOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 const value = randomBytes(250_000).toString('hex');
@@ -19,7 +18,6 @@ const storage = { size: '1Gi', storageClassName: sizedClass };
 export const walBudget: Scenario = {
   name: 'wal-budget',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   needs: ['loop'],

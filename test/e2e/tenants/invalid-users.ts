@@ -80,14 +80,13 @@ function withBilling(...tenants: readonly string[]) {
 export const tenantsMistakes: Scenario = {
   name: 'tenants-mistakes',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const shop = await tenantNamespace(run, 'shop');
     const stranger = await tenantNamespace(run, 'stranger');
     await applyCluster(run, 'etcd', { size: 1, tls: requireTLS, auth: withBilling(shop) });
-    await applyCluster(run, 'plain', { size: 1, paused: true });
+    await applyCluster(run, 'plain', { size: 1, paused: true, tls: plainHTTP });
     await waitUntilSettled(run, 'etcd');
     const before = await accounts(run);
 

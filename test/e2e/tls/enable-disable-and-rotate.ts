@@ -43,11 +43,10 @@ export const tlsFromTheStart: Scenario = {
 export const tlsLater: Scenario = {
   name: 'tls-later',
   level: 'full',
-  defaultTLS: plainHTTP,
   group: 'namespace',
   run: (run) =>
     forEachSize(async (name, size) => {
-      const { writer } = await createClusterWithWriter(run, name, { size });
+      const { writer } = await createClusterWithWriter(run, name, { size, tls: plainHTTP });
       await goTo(run, name, { size, mode: 'Allow' });
       await expectServedThroughout(writer, size);
       const secureWriter = await startWriter(run, name, { name: `${name}-secure-writer` });

@@ -6,7 +6,6 @@ import { applyCluster, untilCluster, waitUntilSettled } from '../../support/e2e/
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { deletePods, memberPods, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { changeVersion, v36, v37, waitForVersion } from '../../support/e2e/version-changes.ts';
 import { until } from '../../support/e2e/wait.ts';
@@ -14,7 +13,6 @@ import { until } from '../../support/e2e/wait.ts';
 export const imageByHand: Scenario = {
   name: 'image-by-hand',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {

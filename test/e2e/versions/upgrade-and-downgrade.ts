@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { applyCluster, getCluster, waitForPlan } from '../../support/e2e/etcdcluster.ts';
 import { killOperator, waitForOtherOwner } from '../../support/e2e/operator.ts';
 import type { Scenario } from '../../support/e2e/scenario.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { waitForVersion, changeVersion, v34, v35, v36, v37 } from '../../support/e2e/version-changes.ts';
 import { expectNoOutage } from '../../support/e2e/writer.ts';
@@ -14,7 +13,6 @@ import { expectNoOutage } from '../../support/e2e/writer.ts';
 const quiet: Scenario = {
   name: 'upgrade-quiet',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -41,7 +39,6 @@ const upAndDown: Scenario = {
 const busy: Scenario = {
   name: 'upgrade-over-all-minors',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -54,7 +51,6 @@ const busy: Scenario = {
 const single: Scenario = {
   name: 'upgrade-of-one',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.5', 'etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -69,7 +65,6 @@ const single: Scenario = {
 const turned: Scenario = {
   name: 'downgrade-taken-back',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
@@ -88,7 +83,6 @@ const turned: Scenario = {
 const killed: Scenario = {
   name: 'upgrade-operator-killed',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   group: 'operator',
   run: async (run) => {

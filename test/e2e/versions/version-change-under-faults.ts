@@ -6,7 +6,6 @@ import { assertInvariant } from '../../support/e2e/failures.ts';
 import { memberPods, freezeMember, uidsOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { waitForAct } from '../../support/e2e/steps.ts';
-import { plainHTTP } from '../../support/e2e/tls-modes.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { loseVolume } from '../../support/e2e/volumes.ts';
 import { expectStays } from '../../support/e2e/wait.ts';
@@ -18,7 +17,6 @@ const imagesOf = async (run: ScenarioRun, cluster: string): Promise<string> =>
 const oneDown: Scenario = {
   name: 'upgrade-one-down',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   onlyLocal: true,
@@ -66,7 +64,6 @@ async function waitsFor(run: ScenarioRun, name: string): Promise<void> {
 const volumeLost: Scenario = {
   name: 'downgrade-volume-lost',
   level: 'full',
-  defaultTLS: plainHTTP,
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {

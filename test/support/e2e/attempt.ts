@@ -42,7 +42,6 @@ export function scenarioAttemptOn(
     const run: ScenarioRun = {
       ...env,
       namespace,
-      defaultTLS: scenario.defaultTLS,
       logProgress: (line) => log(scenario.name, line),
       atEnd: (check) => checks.unshift(check),
     };

@@ -96,23 +96,12 @@ export interface ClusterSpecInput {
 /** With the default of 100m, the members of all scenarios of the profile `cloud` do not fit on nodes with two cores. */
 export const sharedResources = { requests: { cpu: '25m', memory: '256Mi' } };
 
-/**
- * Creates or updates an EtcdCluster with this spec, by server-side apply. The volume size defaults to 1Gi, and the TLS
- * modes to the scenario's `defaultTLS`.
- */
+/** Creates or updates an EtcdCluster with this spec, by server-side apply. The volume size defaults to 1Gi. */
 export async function applyCluster(run: ScenarioRun, name: string, wanted: ClusterSpecInput): Promise<void> {
-  const { defaultTLS } = run;
   const spec = {
     ...(run.profile === 'cloud' && { resources: sharedResources }),
     ...wanted,
     storage: { size: '1Gi', ...wanted.storage },
-    ...(defaultTLS && {
-      tls: {
-        ...wanted.tls,
-        client: { ...defaultTLS.client, ...wanted.tls?.client },
-        peer: { ...defaultTLS.peer, ...wanted.tls?.peer },
-      },
-    }),
   };
   const object: object = { metadata: { name, namespace: run.namespace }, spec };
   await run.api.apply(etcdClusters, object);

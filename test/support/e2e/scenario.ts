@@ -4,7 +4,6 @@ import type { Cluster } from '../../../tools/cluster/cluster.ts';
 import type { Profile } from '../../../tools/cluster/profiles.ts';
 import type { Requirement } from '../../../tools/testing/requirements.ts';
 import type { Api } from './api.ts';
-import type { plainHTTP } from './tls-modes.ts';
 
 /**
  * What an end-to-end scenario disrupts, which decides whether it can run beside others.
@@ -38,11 +37,6 @@ export interface Scenario {
   readonly timeoutSeconds?: number;
   /** As how many ordinary scenarios its CPU load counts, so that fewer run beside it. Default: 1. */
   readonly weight?: number;
-  /**
-   * The modes that `applyCluster` writes where a spec has none, for `peer` and for `client`. Absent: it writes none, so
-   * a new cluster has mutual TLS.
-   */
-  readonly defaultTLS?: typeof plainHTTP;
   readonly group: IsolationGroup;
   /** Mostly waits for a timer of the product, so it holds no slot of the run. */
   readonly idle?: true;
@@ -77,7 +71,6 @@ export interface TestEnv {
 /** One run of one scenario: a namespace of its own, gone with everything in it when the run ends. */
 export interface ScenarioRun extends TestEnv {
   readonly namespace: string;
-  readonly defaultTLS?: Scenario['defaultTLS'] | undefined;
   /** Prints a progress line. */
   logProgress(line: string): void;
   /**

@@ -1,4 +1,4 @@
 // The TLS modes that scenarios and benchmarks write into a spec.
 
-/** The `spec.tls` of a test that needs http, on both ports. */
+/** The `spec.tls` of a test that is about http or migrates from it, on both ports. */
 export const plainHTTP = { client: { mode: 'Disabled' }, peer: { mode: 'Disabled' } } as const;

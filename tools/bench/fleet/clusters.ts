@@ -37,6 +37,7 @@ export class FleetClusters {
       size: clusterSize,
       storage: { size: '1Gi', storageClassName },
       pod: { schedulerName },
+      // The simulated members serve no TLS.
       tls: plainHTTP,
     };
     const cluster: object = { metadata: { name: clusterName, namespace }, spec };

@@ -1,11 +1,11 @@
 // The clients of the benchmark `release`: four Go clients that keep their connections to the client Service.
 import { dialPhases, startWriter, type WriteAttempt, type Writer } from '../../../test/support/e2e/writer.ts';
-import { clientURL, clusterName } from '../manifests.ts';
-import type { LocalRun } from '../run.ts';
+import { clusterName } from '../manifests.ts';
+import { writerAccessOf, type ComparedRun } from '../run.ts';
 
 /** Together they write 50 keys a second, so no gap is below 80 ms. */
-export const startClients = (run: LocalRun, name: string): Promise<Writer> =>
-  startWriter(run, clusterName, { name, rate: 50, endpoint: clientURL(run.namespace) });
+export const startClients = (run: ComparedRun, name: string): Promise<Writer> =>
+  startWriter(run, clusterName, { name, rate: 50, ...writerAccessOf(run) });
 
 /** Counts failed writes by their error. One whose last dial has failed or is pending was not in flight. */
 export function countErrors(attempts: readonly WriteAttempt[]): ReadonlyMap<string, number> {

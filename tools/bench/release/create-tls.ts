@@ -6,8 +6,7 @@ import type { ReleaseRun } from './table.ts';
 const name = 'secure';
 
 /** Times the creation by the status, and then deletes the cluster, so that it costs the other rows nothing. */
-export async function measureCreationWithTLS(trial: ReleaseRun): Promise<void> {
-  const run = { ...trial, defaultTLS: undefined };
+export async function measureCreationWithTLS(run: ReleaseRun): Promise<void> {
   const storage = { retention: { whenDeleted: 'Delete' } } as const;
   const startedAt = performance.now();
   await applyCluster(run, name, { size: 3, storage });
