@@ -38,6 +38,7 @@ export function robustnessScenario(schedule: Schedule): Scenario {
     group: 'nodes',
     builds: [...etcdBuilds, 'versitygw'],
     timeoutSeconds: Math.max(0, ...schedule.steps.map(({ at, seconds }) => at + seconds)) + extraSeconds,
+    causes: { stalls: 'any', unstartablePods: true },
     async run(run) {
       await rm(folder, { recursive: true, force: true });
       await mkdir(folder, { recursive: true });

@@ -13,6 +13,7 @@ export const outdatedEndpoints: Scenario = {
   name: 'outdated-endpoints',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['MemberNotReady', 'RolloutStalled'] },
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 }, { rate: 5 });
     const before = uidsOf(await memberPods(run, 'etcd'));

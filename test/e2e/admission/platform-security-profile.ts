@@ -22,6 +22,7 @@ export const platform: Scenario = {
   builds: ['etcd-3.7'],
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: 'any', unstartablePods: true },
   run: async (run) => {
     await applyCluster(run, 'early', { size: 1, pod });
     await says(run, 'early', 'remove `pod.securityProfile`');

@@ -67,6 +67,7 @@ const halfWay: Scenario = {
   name: 'policies-quota-half-way',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: 'any' },
   run: async (run) => {
     const { namespace, api } = run;
     const claims = (count: number) => ({ spec: { hard: { persistentvolumeclaims: String(count) } } });
@@ -91,6 +92,7 @@ const mirror: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   group: 'namespace',
+  causes: { stalls: ['RolloutStalled'], unstartablePods: true },
   run: async (run) => {
     const image = "object.spec.containers[0].image.replace('registry.invalid/', 'gcr.io/')";
     const expression = `[JSONPatch{op: "replace", path: "/spec/containers/0/image", value: ${image}}]`;

@@ -85,6 +85,7 @@ export const passwords: Scenario = {
   name: 'passwords',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['PasswordMissing'] },
   run: async (run) => {
     const logins = Object.entries({ Admin: 'x'.repeat(80), ...usable });
     for (const [n, [, password]] of logins.entries()) await createSecret(run, `login-${String(n)}`, { password });
@@ -129,6 +130,7 @@ export const usersByHand: Scenario = {
   name: 'authentication-by-hand',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['AuthenticationOn'] },
   run: async (run) => {
     await Promise.all([byHandWithTLS(run), byHandWithoutTLS(run)]);
   },

@@ -25,6 +25,7 @@ export const firstSwitch: Scenario = {
   name: 'first-switch-to-authentication',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['ClientUserMissing'] },
   async run(run) {
     await using shell = await shellOf(run);
     const podUIDs = async () => (await memberPods(run, 'etcd')).map(({ metadata }) => metadata.uid);

@@ -69,6 +69,7 @@ export const passwordOnlyChange: Scenario = {
   name: 'password-only-change',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['AuthenticationOn'] },
   run: async (run) => {
     await createSecret(run, 'login', { password: 'first-password' });
     await applyCluster(run, 'etcd', wanted(true));

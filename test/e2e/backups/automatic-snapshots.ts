@@ -17,6 +17,7 @@ export const saved: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   group: 'namespace',
+  causes: { stalls: ['BackupFailed', 'NoDestination', 'StoreRefused'] },
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, version: v36, backup });
     await applyCluster(run, 'etcd', { size: 3, version: v37, backup });

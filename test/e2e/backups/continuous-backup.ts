@@ -24,6 +24,7 @@ export const history: Scenario = {
   name: 'history',
   level: 'full',
   group: 'operator',
+  causes: { stalls: ['StoreRefused'] },
   run: async (run) => {
     await Promise.all([createS3Credentials(run), createSecret(run, 'login', { password: 'the-password' })]);
     const key = await generateX25519Identity();

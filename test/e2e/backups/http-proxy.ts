@@ -28,6 +28,7 @@ export const proxy: Scenario = {
   onlyLocal: true,
   weight: 2,
   prepare: unpackTinyproxy,
+  causes: { stalls: ['Replaced'] },
   async run(run) {
     const server = await startProxy(run, 3128);
     await injectProxy(run, server);

@@ -18,6 +18,7 @@ export const historyRestoreTest: Scenario = {
   name: 'history-trial',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['CannotVerify', 'SnapshotDamaged', 'VerificationFailed'] },
   run: async (run) => {
     const key = await generateX25519Identity();
     await Promise.all([createS3Credentials(run), createSecret(run, 'age', { key })]);

@@ -42,6 +42,7 @@ export const snapshotInS3: Scenario = {
   builds: ['versitygw'],
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['StoreRefused'], unstartablePods: true },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const destination = await startS3(run);

@@ -20,6 +20,7 @@ export const snapshotsAfterRotation: Scenario = {
   builds: ['versitygw'],
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['StoreRefused', 'RestoreFailed'], unstartablePods: true },
   run: async (run) => {
     const { api, namespace } = run;
     const { s3 } = await startS3(run);

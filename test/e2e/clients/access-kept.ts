@@ -25,6 +25,7 @@ export const accessKept: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['ClientUserMissing'] },
   run: async (run) => {
     await Promise.all([createS3Credentials(run), createSecret(run, 'login', { password: 'the-password' })]);
     const spec: ClusterSpecInput = {

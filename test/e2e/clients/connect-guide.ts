@@ -13,6 +13,7 @@ export const connectGuide: Scenario = {
   name: 'guide-connect',
   level: 'full',
   group: 'namespace',
+  causes: { unstartablePods: true },
   async run(run) {
     const team = await tenantNamespace(run, 'team');
     await follow(run, 'first.yaml', team);
@@ -32,6 +33,7 @@ export const connectGuideAlone: Scenario = {
   name: 'guide-connect-alone',
   level: 'full',
   group: 'namespace',
+  causes: { unstartablePods: true },
   run: async (run) => follow(run, 'team-a.yaml', await tenantNamespace(run, 'team')),
 };
 

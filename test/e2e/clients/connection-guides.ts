@@ -26,6 +26,7 @@ export const connect: Scenario = {
   builds: ['etcd-3.5'],
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['WrongSecret'] },
   run: async (run) => {
     const samples = [...guides.map(({ title }) => clusterOf(title)), clusterSample('events')];
     const clusters = new Map(samples.map((sample) => [sample.metadata.name, sample]));

@@ -53,7 +53,7 @@ export const applications = [
     { name: 'all members replaced', run: replaceAllMembers },
     { name: 'restore', isOutage: true, run: restore },
   ]),
-  scenarioOf('migration', v36, [{ name: 'migration', run: migrate }]),
+  { ...scenarioOf('migration', v36, [{ name: 'migration', run: migrate }]), causes: { stalls: ['Replaced'] } },
   // With etcd 3.6, Debian's Patroni can fail to log in at a new member.
   scenarioOf(
     'discovery',

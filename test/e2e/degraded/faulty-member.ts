@@ -136,6 +136,7 @@ const scenario = (name: string, play: (subject: Subject) => Promise<void>, spec:
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['ComparisonStalled', 'MemberNotReady'] },
   async run(run) {
     const subject = await createSubject(run, spec);
     await play(subject);

@@ -13,6 +13,7 @@ export const argoCD: Scenario = {
   level: 'full',
   group: 'namespace',
   builds: ['argo-cd'],
+  causes: { stalls: 'any', unstartablePods: true },
   run: async (run) => {
     // Otherwise it replaces each Pod that the cleanup of the namespace deletes.
     run.atEnd(() => run.api.delete(deployments, { namespace: run.namespace, name: 'shop' }));

@@ -65,6 +65,7 @@ export const corrupt: readonly Scenario[] = [
     level: 'full',
     group: 'namespace',
     onlyLocal: true,
+    causes: { stalls: ['Corrupt'] },
     run: async (run) => {
       const writer = await begin(run);
       const [right, ...wrong] = await memberPods(run, 'etcd');

@@ -14,6 +14,7 @@ export const wrongData: Scenario = {
   name: 'wrong-data',
   level: 'full',
   group: 'nodes',
+  causes: { stalls: ['QuorumLost'] },
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });
     await waitUntilSettled(run, 'etcd');

@@ -53,6 +53,7 @@ const besideDamaged: Scenario = {
   ...local,
   name: 'boot-check-beside-damaged',
   level: 'full',
+  causes: { stalls: ['Corrupt'] },
   run: async (run) => {
     await writeKeys(run, await createCompacted(run), 5);
     const victim = await leaderOf(run, 'etcd');

@@ -18,6 +18,7 @@ export const wipedDisk: Scenario = {
   name: 'wiped-disk',
   level: 'full',
   group: 'nodes',
+  causes: { stalls: ['QuorumLost'] },
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const [victim, ...others] = await memberPods(run, 'etcd');

@@ -13,6 +13,7 @@ export const coldStart: Scenario = {
   name: 'cold-start',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['QuorumLost'] },
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });
     const before = await waitUntilSettled(run, 'etcd');

@@ -43,6 +43,7 @@ export const correctedSpecs: readonly Scenario[] = [
     name: 'corrected-specs',
     level: 'full',
     group: 'namespace',
+    causes: { stalls: 'any', unstartablePods: true },
     run: async (run) => {
       await Promise.all([...correctAll(run, mistakes), startWithThree(run, 'size')]);
     },
@@ -51,6 +52,7 @@ export const correctedSpecs: readonly Scenario[] = [
     name: 'corrected-specs-of-pods',
     level: 'full',
     group: 'namespace',
+    causes: { stalls: 'any', unstartablePods: true },
     run: async (run) => {
       await Promise.all(correctAll(run, mistakesOfPods));
     },

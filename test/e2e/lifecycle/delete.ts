@@ -21,6 +21,7 @@ export const deleted: Scenario = {
   name: 'delete-and-create-again',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['RetainedPVCs'] },
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });
     const first = await waitUntilSettled(run, 'etcd');

@@ -18,6 +18,7 @@ export const byHand: Scenario = {
   name: 'by-hand',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['ForeignMember'] },
   run: async (run) => {
     await Promise.all(['removed', 'added'].map((name) => applyCluster(run, name, { size: 3 })));
     await Promise.all([removed(run), added(run)]);

@@ -14,6 +14,7 @@ export const drained: Scenario = {
   name: 'drain',
   level: 'extended',
   group: 'nodes',
+  causes: { stalls: ['WaitingForNode', 'NewMemberStuck'] },
   run: async (run) => {
     await Promise.all([applyCluster(run, 'single', { size: 1 }), applyCluster(run, 'etcd', { size: 3 })]);
     await waitUntilSettled(run, 'etcd');
@@ -30,6 +31,7 @@ export const drainedAmidGrowth: Scenario = {
   name: 'drain-amid-growth',
   level: 'full',
   group: 'nodes',
+  causes: { stalls: ['WaitingForNode', 'NewMemberStuck'] },
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const [first = '', ...others] = await nodeNames(run);

@@ -17,6 +17,7 @@ export const nodeLost: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   group: 'nodes',
+  causes: { stalls: ['RolloutStalled'] },
   run: async (run) => {
     const node = await expendableNode(run);
     const cluster = await bornOn(run, 'etcd', node);

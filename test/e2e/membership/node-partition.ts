@@ -18,6 +18,7 @@ export const nodeCut: Scenario = {
   name: 'node-cut',
   level: 'full',
   group: 'nodes',
+  causes: { stalls: ['NewMemberStuck'] },
   run: async (run) => {
     const node = await expendableNode(run);
     await Promise.all(names.map((name) => applyCluster(run, name, name === 'replaced' ? impatient : { size: 3 })));

@@ -16,6 +16,7 @@ export const volumesLost: Scenario = {
   level: 'full',
   builds: ['etcd-3.4'],
   group: 'namespace',
+  causes: { stalls: ['QuorumLost'] },
   run: async (run) => {
     await applyCluster(run, 'five', { size: 5, version: '3.4.31' });
     await applyCluster(run, 'three', { size: 3 });

@@ -18,6 +18,7 @@ export const unreadySidecar: Scenario = {
   level: 'extended',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['SidecarFailing'] },
   run: async (run) => {
     const policy = memberProxyPolicy(await imageReference('busybox'), `test ! -e ${flag}`);
     await applyPolicy(run, { kinds: await mutatingPolicyKinds(run), policy, binding: {}, shows: 'mesh-proxy' });

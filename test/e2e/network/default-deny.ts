@@ -43,6 +43,7 @@ export const storeOutside: Scenario = {
   ...local,
   name: 'default-deny-store-outside',
   builds: ['versitygw'],
+  causes: { stalls: ['StoreRefused'] },
   async run(run) {
     const destination = await startExternalS3(run);
     await applyDefaultDeny(run, 'etcd-store-outside');

@@ -29,6 +29,7 @@ export const ipv6: Scenario = {
   needs: ['ipv6'],
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['Replaced'] },
   async run(run) {
     await Promise.all([createS3Credentials(run), createSecret(run, 'login', { password: 'the-password' })]);
     const destination = await startS3(run);

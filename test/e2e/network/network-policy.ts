@@ -29,6 +29,7 @@ export const networkPolicy: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['Replaced'] },
   async run(run) {
     const connections = await recordConnections(run);
     await backupsAndTenant(run);

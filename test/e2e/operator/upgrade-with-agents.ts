@@ -61,6 +61,7 @@ export const upgradeWithAgents: Scenario = {
   ...common,
   name: 'operator-upgrade-with-agents',
   level: 'core',
+  causes: { stalls: ['Replaced'] },
   run: async (run) => {
     const { oldImage, newImage, changeImage, backup, migration } = await beginWithPreviousRelease(run);
     await changeImage(oldImage, () => replaceOperator(run));
@@ -79,6 +80,7 @@ export const upgradeWithOldAgents: Scenario = {
   ...common,
   name: 'operator-upgrade-old-agents',
   level: 'full',
+  causes: { stalls: ['Replaced'] },
   run: async (run) => {
     const agentImage = await installEarlierRelease(run);
     const [backup, migration] = await Promise.all([beginBackup(run), beginMigration(run)]);

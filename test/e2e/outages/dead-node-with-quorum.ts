@@ -21,6 +21,7 @@ export const nodeDead: Scenario = {
   name: 'node-dead',
   level: 'full',
   group: 'nodes',
+  causes: { stalls: ['QuorumLost'] },
   run: async (run) => {
     await moveOperatorToSafeNode(run);
     await setZones(run, twoZones);

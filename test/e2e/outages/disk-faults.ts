@@ -219,6 +219,7 @@ export const diskOutages: Scenario = {
   needs: ['loop'],
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   timeoutSeconds: 1800,
+  causes: { stalls: 'any', unstartablePods: true },
   run: async (run) => {
     await createBackupClaim(run);
     await forEachConcurrently(outages.length, sideBySide, async (at) => {

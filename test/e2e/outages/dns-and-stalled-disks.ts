@@ -58,6 +58,7 @@ export const dnsOutage: Scenario = {
   level: 'full',
   group: 'nodes',
   builds: ['etcd-3.4'],
+  causes: { stalls: ['QuorumLost', 'Unreachable'] },
   run: async (run) => {
     const created = await forEachCluster(async (name) => ({
       name,
@@ -85,6 +86,7 @@ export const stalledDisks: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['QuorumLost', 'Unreachable'] },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     await writer.waitForWrites(50);

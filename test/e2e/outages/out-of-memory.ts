@@ -19,6 +19,7 @@ export const outOfMemory: Scenario = {
   level: 'full',
   group: 'namespace',
   weight: 2,
+  causes: { stalls: ['QuorumLost'] },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', withLimit('128Mi'));
     await until('a crash loop without a quorum, and its cause in the plan', async () => {

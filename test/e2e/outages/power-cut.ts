@@ -20,6 +20,7 @@ export const powerCut: Scenario = {
   level: 'full',
   group: 'nodes',
   needs: ['loop'],
+  causes: { stalls: ['QuorumLost'], unstartablePods: true },
   run: async (run) => {
     const spec = { size: 3, storage: { storageClassName: sizedClass } };
     const { names, writer } = await createClusterWithWriter(run, 'etcd', spec, { rate: 200 });

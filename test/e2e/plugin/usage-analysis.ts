@@ -24,6 +24,7 @@ export const usage: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['NoSpace'] },
   run: async (run) => {
     const shop = { namespace: await tenantNamespace(run, 'shop'), name: 'app' };
     const blog = { namespace: await tenantNamespace(run, 'blog'), name: 'app' };

@@ -17,6 +17,7 @@ export const clone: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['BackupsFound', 'ClusterNotFound'] },
   async run(run) {
     const key = await generateX25519Identity();
     await createS3Credentials(run);

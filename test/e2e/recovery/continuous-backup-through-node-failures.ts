@@ -34,6 +34,7 @@ export const historyNodes: Scenario = {
   name: 'history-nodes',
   level: 'full',
   group: 'nodes',
+  causes: { stalls: ['QuorumLost'] },
   run: async (run) => {
     const node = await expendableNode(run);
     run.atEnd(() => setCordoned(run, false));

@@ -55,6 +55,7 @@ export const pointInTimeGuide: Scenario = {
 export const disasterGuide: Scenario = {
   ...common,
   name: 'guide-disaster-recovery',
+  causes: { stalls: ['BackupsFound', 'ClusterNotFound'] },
   async run(run) {
     await using shell = await shellOf(run);
     await writeFile(join(shell.folder, 'etcd.yaml'), JSON.stringify(await startRecorded(run, shell, 'etcd')));
@@ -73,6 +74,7 @@ export const disasterGuide: Scenario = {
 export const quorumGuide: Scenario = {
   ...common,
   name: 'guide-lost-quorum',
+  causes: { stalls: ['QuorumLost'] },
   async run(run) {
     await using shell = await shellOf(run);
     await startRecorded(run, shell, 'etcd');

@@ -35,6 +35,7 @@ export const historyLost: Scenario = {
   level: 'full',
   group: 'operator',
   onlyLocal: true,
+  causes: { stalls: ['StoreRefused', 'RestoreFailed'] },
   run: async (run) => {
     const key = await generateX25519Identity();
     await createSecret(run, 'age', { key });

@@ -29,6 +29,7 @@ export const lostCluster: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['StoreNotChecked', 'BackupsFound', 'ClusterNotFound'], unstartablePods: true },
   async run(run) {
     const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
     run.atEnd(() => rm(folder, { recursive: true }));
@@ -81,6 +82,7 @@ export const lostClusterWithoutPolicy: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['BackupsFound'] },
   async run(run) {
     const key = await generateX25519Identity();
     const encryption = { recipients: [await identityToRecipient(key)] };

@@ -38,6 +38,7 @@ export const namespaceRestore: Scenario = {
   builds: ['versitygw'],
   group: 'nodes',
   timeoutSeconds: 1200,
+  causes: { stalls: 'any', unstartablePods: true },
   async run(run) {
     const store = await otherNamespace(run, 'store');
     await createS3Credentials(run);

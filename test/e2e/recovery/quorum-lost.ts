@@ -22,6 +22,7 @@ export const quorumLostWithUsers: Scenario = {
   name: 'quorum-lost-with-users',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['QuorumLost'] },
   run: (run) =>
     recovered(run, {
       size: 3,
@@ -40,6 +41,7 @@ export const quorumLostAmidUpgrade: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   group: 'namespace',
+  causes: { stalls: ['QuorumLost'] },
   run: (run) =>
     recovered(run, { size: 3, version: v36 }, async () => {
       await applyCluster(run, 'etcd', { size: 3, version: v37 });

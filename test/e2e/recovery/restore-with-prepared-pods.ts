@@ -118,6 +118,7 @@ const interrupted: Scenario = {
   name: 'restore-interrupted',
   level: 'full',
   group: 'operator',
+  causes: { stalls: ['RestoreFailed'], unstartablePods: true },
   run: async (run) => {
     const { api, namespace } = run;
     const { clusterID, written, kept } = await withSnapshot(run);
@@ -177,6 +178,7 @@ const unproven: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['NewMemberStuck'], unstartablePods: true },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 }, { rate: 20 });
     await createBackupClaim(run);
@@ -217,6 +219,7 @@ const refusedByRuntime: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['NewMemberStuck'], unstartablePods: true },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 }, { rate: 20 });
     await createBackupClaim(run);

@@ -42,6 +42,7 @@ export const restoreWithUsers: Scenario = {
   name: 'restore-with-users',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['SnapshotHasAuth'] },
   run: async (run) => {
     await createSecret(run, 'login', { password: 'first-password' });
     await applyCluster(run, 'etcd', secure);

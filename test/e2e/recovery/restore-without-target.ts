@@ -24,6 +24,7 @@ export const restoreWithoutTarget: Scenario = {
   name: 'restore-without-target',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['LaterWrites'] },
   run: async (run) => {
     await createBackupClaim(run);
     const backup = { destination: volumeDestination, history: { interval: '1s' } };

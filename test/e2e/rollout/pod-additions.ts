@@ -38,6 +38,7 @@ export const podAdditions: Scenario = {
   name: 'pod-additions',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['RolloutStalled', 'VolumesCannotChange'], unstartablePods: true },
   async run(run) {
     const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });
     await createSecret(run, 'jwt', { 'key.pem': key });

@@ -17,6 +17,7 @@ export const sidecars: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['SidecarFailing', 'RolloutStalled'] },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3, recovery }, { rate: 5 });
 

@@ -24,6 +24,7 @@ export const onlyMember: Scenario = {
   name: 'only-member',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['NewMemberStuck', 'RolloutStalled'] },
   run: async (run) => {
     const [node = ''] = await nodeNames(run);
     const spec: ClusterSpecInput = { size: 1, pod: { nodeSelector: { [hostname]: node }, affinity: alone } };

@@ -42,7 +42,7 @@ export const wrongSpecStops: Scenario = {
   name: 'wrong-spec-stops-early',
   level: 'full',
   group: 'namespace',
-  causes: { stalls: ['RolloutStalled'] },
+  causes: { stalls: ['RolloutStalled'], unstartablePods: true },
   async run(run) {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 }, { rate: 5 });
     await expectEarlyStop(run, { etcd: { extraArgs: { 'no-such-flag': 'x' } } }, 2);

@@ -27,7 +27,7 @@ export const changeOfThree: Scenario = {
   name: 'change',
   level: 'core',
   group: 'namespace',
-  causes: { stalls: ['RolloutStalled'] },
+  causes: { stalls: ['RolloutStalled'], unstartablePods: true },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const before = await memberPods(run, 'etcd');
@@ -60,6 +60,7 @@ export const changeThatFails: Scenario = {
   name: 'change-that-fails',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['RolloutStalled'] },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     await wrong(

@@ -36,6 +36,7 @@ export const standby: Scenario = {
   name: 'standby',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['CannotFollow'] },
   run: async (run) => {
     const { api, namespace } = run;
     await createSecret(run, 'login', { password: 'the-password' });

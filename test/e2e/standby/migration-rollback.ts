@@ -19,6 +19,7 @@ export const moveInRollback: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: 'any' },
   async run(scenarioRun) {
     const folder = await mkdtemp(join(tmpdir(), 'rollback-'));
     scenarioRun.atEnd(() => rm(folder, { recursive: true }));

@@ -126,6 +126,7 @@ const takenBack: Scenario = {
   builds: ['etcd-3.5'],
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['TakingBack'] },
   async run(run) {
     const clients = await readyCopy(run);
     await failingSwitch(run, 'first');
@@ -143,6 +144,7 @@ const whileFollowing: Scenario = {
   builds: ['etcd-3.5'],
   group: 'operator',
   onlyLocal: true,
+  causes: { stalls: ['CannotFollow', 'FeederStuck', 'TakingOver'] },
   async run(run) {
     const clients = await startClients(run, await installLikeBitnami(run));
     await applyManifest(run);
@@ -180,6 +182,7 @@ const whileSwitching: Scenario = {
   builds: ['etcd-3.5'],
   group: 'operator',
   onlyLocal: true,
+  causes: { stalls: ['CannotFollow', 'FeederStuck', 'TakingBack', 'TakingOver'] },
   async run(run) {
     const clients = await readyCopy(run);
     for (const phase of ['Fencing', 'TakingBack'] as const) {

@@ -102,6 +102,7 @@ const fromOutside: Scenario = {
   builds: ['etcd-3.4'],
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['SourceStillAnswers'] },
   async run(run) {
     const source = await startExternalEtcd(run);
     const spec = { size: 3, storage: { size: '5Gi' }, ...following(source.urls, 'etcd') };
@@ -121,6 +122,7 @@ const withPeerIssuer: Scenario = {
   builds: ['etcd-3.4'],
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['SourceStillAnswers'] },
   async run(run) {
     const source = await startExternalEtcd(run, 23780);
     await createSecret(run, 'theirs', peerFiles(standbyName, run.namespace));
@@ -141,6 +143,7 @@ const fromOurs: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['Replaced'] },
   async run(run) {
     await applyCluster(run, 'old', { size: 3, tls: plainHTTP });
     const endpoint = (await waitUntilSettled(run, 'old')).status?.endpoint ?? '';

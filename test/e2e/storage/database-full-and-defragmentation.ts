@@ -60,6 +60,7 @@ export const databaseTooSmall: Scenario = {
   group: 'namespace',
   // A driver of somebody else would do it itself.
   onlyLocal: true,
+  causes: { stalls: ['NoSpace'] },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3, storage: { size: '100Mi' } });
     const { status } = await overfilled(run, names[0] ?? '');
@@ -87,6 +88,7 @@ export const quotaBelowData: Scenario = {
   name: 'quota-below-data',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['RolloutStalled'] },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', withQuota('64Mi'));
     for (let count = 0; count < 20; count += 1)
@@ -120,6 +122,7 @@ export const quotaOutsideWindow: Scenario = {
   name: 'quota-outside-window',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['NoSpace'] },
   run: async (run) => {
     const hour = (new Date().getUTCHours() + 12) % 24;
     const maintenance = { windows: [{ schedule: `0 ${hour} * * *`, duration: '1h' }] };

@@ -36,6 +36,7 @@ export const volumesMove: Scenario = {
   group: 'namespace',
   // Elsewhere the provisioner has another name.
   onlyLocal: true,
+  causes: { stalls: ['VolumesCannotChange'] },
   run: async (run) => {
     await makeFixedClass(run);
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

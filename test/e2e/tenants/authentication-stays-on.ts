@@ -31,6 +31,7 @@ export const tenantsRestore: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['SnapshotLacksAuth'] },
   run: async (run) => {
     const namespace = await tenantNamespace(run, 'shop');
     await applyCluster(run, 'etcd', open);

@@ -82,6 +82,7 @@ export const tenantsMistakes: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['NameTaken', 'NameReserved', 'ClusterNotFound', 'ClusterWithoutTLS'] },
   run: async (run) => {
     const shop = await tenantNamespace(run, 'shop');
     const stranger = await tenantNamespace(run, 'stranger');

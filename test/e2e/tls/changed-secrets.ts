@@ -20,6 +20,7 @@ export const secretsChanged: Scenario = {
   level: 'full',
   group: 'namespace',
   onlyLocal: true,
+  causes: { stalls: ['WrongSecret', 'TLSFailed', 'QuorumLost'] },
   run: async (run) => {
     await applyCluster(run, 'etcd', spec);
     await waitUntilSettled(run, 'etcd');

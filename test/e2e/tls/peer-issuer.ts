@@ -37,6 +37,7 @@ export const peerIssuer: Scenario = {
   builds: ['cert-manager'],
   onlyLocal: true,
   timeoutSeconds: 1200,
+  causes: { stalls: ['WrongSecret'] },
   run: async (run) => {
     await startCertManager(run);
     await applyCluster(run, 'etcd', { size: 3, tls: tlsWith({}) });

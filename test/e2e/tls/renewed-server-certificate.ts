@@ -17,6 +17,7 @@ export const tlsRenewed: Scenario = {
   name: 'tls-renewed',
   level: 'full',
   group: 'namespace',
+  causes: { stalls: ['WrongSecret', 'TLSFailed'] },
   run: async (run) => {
     const service = `etcd-client.${run.namespace}.svc`;
     const forAll = subjectAltNames(service, `*.etcd-peers.${run.namespace}.svc`, 'localhost');

@@ -15,6 +15,7 @@ export const imageByHand: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   group: 'namespace',
+  causes: { stalls: ['InvalidSpec', 'RolloutStalled'] },
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3, version: v36 });
     await takeBackOneImage(run);

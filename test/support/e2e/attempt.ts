@@ -2,14 +2,15 @@
 // the namespace gone.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { failIfBlocked } from './blockers.ts';
 import { saveDiagnostics } from './diagnostics.ts';
 import { watchDisruptions } from './disruptions.ts';
-import { DeadlineMissed } from './failures.ts';
+import { Blocked, DeadlineMissed } from './failures.ts';
 import { watchIdentities } from './identities.ts';
 import { createNamespace, removeNamespace } from './namespace.ts';
 import { mostSevereError, type Attempt, type AttemptOutcome } from './runner.ts';
 import type { TestEnv, Scenario, ScenarioRun } from './scenario.ts';
-import { scaled } from './wait.ts';
+import { scaled, withWaitsCancelledBy } from './wait.ts';
 
 /** A function that saves the diagnostics of a failed scenario under this name, and resolves to their location. */
 type SaveDiagnostics = (run: ScenarioRun, name: string, error: unknown) => Promise<string>;
@@ -19,6 +20,9 @@ type SaveDiagnostics = (run: ScenarioRun, name: string, error: unknown) => Promi
  * needs.
  */
 const scenarioTimeoutSeconds = 2400;
+
+/** How long each final check of a blocked scenario can wait. It is enough to bring a node or the operator back. */
+const blockedCheckSeconds = 60;
 
 /** Overrides for an attempt at an end-to-end scenario: how diagnostics are saved, and the timeout. */
 interface AttemptOptions {
@@ -63,11 +67,17 @@ async function runWithFinalChecks(run: () => Promise<void>, checks: (() => Promi
   const errors: unknown[] = [];
   const keep = (error: unknown) => void errors.push(error);
   await run().catch(keep);
-  for (const check of checks) await check().catch(keep);
+  const isBlocked = errors[0] instanceof Blocked;
+  for (const check of checks) {
+    const checking = isBlocked
+      ? withWaitsCancelledBy(AbortSignal.timeout(scaled(blockedCheckSeconds) * 1000), check)
+      : check();
+    await checking.catch(keep);
+  }
   return errors;
 }
 
-/** Creates a scenario's namespace and runs the scenario. Throws if it does not finish in time. */
+/** Creates a scenario's namespace and runs the scenario. Throws if it is blocked, or does not finish in time. */
 async function runWithDeadline(scenario: Scenario, run: ScenarioRun, seconds: number): Promise<void> {
   await createNamespace(run.api, run.namespace);
   watchIdentities(run);
@@ -76,7 +86,11 @@ async function runWithDeadline(scenario: Scenario, run: ScenarioRun, seconds: nu
     throw new DeadlineMissed(`not done in ${seconds} s`);
   });
   late.catch(() => undefined);
-  await Promise.race([scenario.run(run), late]).finally(() => ended.abort());
+  const cancel = new AbortController();
+  const blocked = failIfBlocked(run, scenario.causes ?? {}, ended.signal);
+  blocked.catch((error: unknown) => cancel.abort(error));
+  const running = withWaitsCancelledBy(cancel.signal, () => scenario.run(run));
+  await Promise.race([running, late, blocked]).finally(() => ended.abort());
 }
 
 /** Turns a scenario's errors into its outcome: picks the most severe one, logs the others, and saves diagnostics. */

@@ -5,7 +5,7 @@ import { conditionOf } from './etcdcluster.ts';
 import { assertInvariant } from './failures.ts';
 import { watchEachObject } from './identities.ts';
 import { etcdClusters } from './kinds.ts';
-import type { ExpectedDisruptions, ScenarioRun } from './scenario.ts';
+import { allowsStall, type ExpectedDisruptions, type ScenarioRun } from './scenario.ts';
 
 /** With the profile `cloud`, the scenario fails at its end after a disruption that it does not expect. */
 export function watchDisruptions(run: ScenarioRun, expected: ExpectedDisruptions = {}): DisruptionTracker {
@@ -49,14 +49,15 @@ export class DisruptionTracker {
   }
 
   /** A sentence for each disruption beyond the expected ones. */
-  unexpected({ stalls = [], replacements = 0 }: ExpectedDisruptions): string[] {
+  unexpected(expected: ExpectedDisruptions): string[] {
+    const { replacements = 0 } = expected;
     const replaced = [...this.#memberships.values()].reduce(
       (sum, { requested, names }) => sum + Math.max(0, names.size - requested),
       0,
     );
     return [
       ...[...this.stalls]
-        .filter(([, { reason }]) => !stalls.includes(reason))
+        .filter(([, { reason }]) => !allowsStall(expected, reason))
         .map(([key, { message }]) => `${key} was Stalled: ${message}`),
       ...(replaced > replacements ? [`members replaced: ${replaced}, expected: at most ${replacements}`] : []),
     ];

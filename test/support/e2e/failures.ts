@@ -1,4 +1,4 @@
-// The two ways in which a scenario fails. Only a missed deadline allows a retry.
+// The ways in which a scenario fails. Only a missed deadline allows a retry.
 
 /**
  * The error for an expected state that was not reached in time. A busy machine can cause it, so the scenario may be
@@ -13,6 +13,11 @@ export class DeadlineMissed extends Error {
  */
 export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
+}
+
+/** A Pod cannot start or an object is `Stalled`, so waiting cannot help. The scenario is never retried. */
+export class Blocked extends Error {
+  override readonly name = 'Blocked';
 }
 
 /** Throws `InvariantViolation` with this message unless the condition holds. */

@@ -42,7 +42,10 @@ export interface Scenario {
   readonly idle?: true;
   /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;
-  /** What its faults and requests cause. With the profile `cloud`, any other stall or new member fails it. */
+  /**
+   * What its faults and requests cause. Any other stall, or a Pod that cannot start, fails it after a minute. With the
+   * profile `cloud`, so does a shorter stall of a cluster, or a new member.
+   */
   readonly causes?: ExpectedDisruptions;
   /** Builds what only this scenario needs, before anything waits with a deadline. */
   readonly prepare?: (report: (line: string) => void) => Promise<unknown>;
@@ -50,11 +53,16 @@ export interface Scenario {
 }
 
 export interface ExpectedDisruptions {
-  /** Reasons of the condition `Stalled`. */
-  readonly stalls?: readonly string[];
+  /** Reasons of the condition `Stalled`, on any of the operator's kinds. */
+  readonly stalls?: readonly string[] | 'any';
+  /** Pods lack an image, a Secret or a ConfigMap, or the kubelet cannot create a container. */
+  readonly unstartablePods?: true;
   /** How many members are replaced. */
   readonly replacements?: number;
 }
+
+export const allowsStall = ({ stalls = [] }: ExpectedDisruptions, reason: string): boolean =>
+  stalls === 'any' || stalls.includes(reason);
 
 /** The Kubernetes cluster that end-to-end scenarios run on, with its API client and kubectl. */
 export interface TestEnv {

@@ -33,6 +33,7 @@ export async function waitForSnapshot(run: ScenarioRun, name: string): Promise<S
   const startedAt = performance.now();
   const done = await until(`the snapshot ${name} to be complete`, async () => {
     const found = await run.api.get(etcdSnapshots, { namespace: run.namespace, name });
+    assertInvariant(found.status?.result !== 'Failed', `the snapshot ${name} has failed: ${found.status?.message}`);
     return found.status?.result === 'Succeeded' ? { is: found } : { seen: found.status?.message ?? 'no status yet' };
   });
   run.logProgress(

@@ -1,4 +1,5 @@
 // Waits for a state, or checks that one holds. Both poll, and report what they last saw.
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadlineMissed, InvariantViolation } from './failures.ts';
 
@@ -26,6 +27,14 @@ export function scaleDeadlines(factor: number): void {
 /** A deadline or a pause, on the platform of this process. */
 export const scaled = (time: number): number => time * deadlineFactor;
 
+const cancellation = new AsyncLocalStorage<AbortSignal>();
+
+/** Runs the work. Once the signal has aborted, each wait that the work has started, or starts, throws its reason. */
+export const withWaitsCancelledBy = <T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> =>
+  cancellation.run(signal, work);
+
+const throwIfCancelled = (): void => cancellation.getStore()?.throwIfAborted();
+
 /**
  * The result of one poll: `is` with a value if the awaited state is reached, else `seen` with a description of the
  * current state.
@@ -42,6 +51,7 @@ export async function until<T>(
 ): Promise<T> {
   const deadline = Date.now() + scaled(seconds) * 1000;
   for (;;) {
+    throwIfCancelled();
     const sight = await look().catch(observationOfError);
     if ('is' in sight) return sight.is;
     if (Date.now() > deadline) throw deadlineError(what, seconds, sight);
@@ -56,11 +66,12 @@ export async function untilWatched<T, E>(
   look: (event: E) => Observation<T>,
   seconds: number = waitTimeoutSeconds,
 ): Promise<T> {
-  const late = AbortSignal.timeout(scaled(seconds) * 1000);
+  const timeout = AbortSignal.timeout(scaled(seconds) * 1000);
+  const ended = AbortSignal.any([timeout, cancellation.getStore() ?? timeout]);
   let sight: Observation<T> = { seen: 'nothing' };
-  while (!late.aborted) {
+  while (!ended.aborted) {
     try {
-      for await (const event of watch(late)) {
+      for await (const event of watch(ended)) {
         sight = look(event);
         if ('is' in sight) return sight.is;
       }
@@ -69,7 +80,7 @@ export async function untilWatched<T, E>(
     }
     await sleep(pollIntervalMs);
   }
-  throw deadlineError(what, seconds, sight);
+  throw timeout.aborted ? deadlineError(what, seconds, sight) : ended.reason;
 }
 
 /** Polls for this long, and fails at the first observation that is not `is`. */
@@ -80,6 +91,7 @@ export async function expectStays(
 ): Promise<void> {
   const end = Date.now() + seconds * 1000;
   do {
+    throwIfCancelled();
     const sight = await look();
     if ('seen' in sight) throw new InvariantViolation(`${what} does not stay: ${sight.seen}`);
     await sleep(fastPollIntervalMs);

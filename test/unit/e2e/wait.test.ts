@@ -1,8 +1,9 @@
 // Waits of scenarios: they end at their deadline and say what they last saw.
+import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
-import { DeadlineMissed, InvariantViolation } from '../../support/e2e/failures.ts';
-import { expectStays, expectThroughout, until, untilWatched } from '../../support/e2e/wait.ts';
+import { Blocked, DeadlineMissed, InvariantViolation } from '../../support/e2e/failures.ts';
+import { expectStays, expectThroughout, until, untilWatched, withWaitsCancelledBy } from '../../support/e2e/wait.ts';
 
 describe('until', () => {
   test('answers what has come', async () => {
@@ -93,5 +94,33 @@ describe('throughout', () => {
       (looks.shift() ?? (() => Promise.resolve({ is: 1 })))(),
     );
     await expect(watching).rejects.toThrow('did not hold: two');
+  });
+});
+
+describe('a cancellation', () => {
+  async function* silentWatch(signal: AbortSignal): AsyncGenerator<void> {
+    yield;
+    if (!signal.aborted) await once(signal, 'abort');
+  }
+  const never = () => Promise.resolve({ seen: 'nothing' });
+
+  test.each([
+    ['until', () => until('it', never)],
+    ['a wait inside a wait', () => until('it', () => until<never>('another', never))],
+    ['untilWatched', () => untilWatched('it', silentWatch, () => ({ seen: 'nothing' }))],
+    ['expectStays', () => expectStays('it', 600, () => Promise.resolve({ is: true }))],
+  ])('ends %s with its reason', async (_, wait: () => Promise<unknown>) => {
+    const cancel = new AbortController();
+    const waiting = withWaitsCancelledBy(cancel.signal, wait);
+    await setImmediate();
+    cancel.abort(new Blocked('a Pod cannot start'));
+    await expect(waiting).rejects.toThrow(new Blocked('a Pod cannot start'));
+  });
+
+  test('leaves the waits of other work alone', async () => {
+    const cancelled = withWaitsCancelledBy(AbortSignal.abort(new Blocked('stalled')), () => until('it', never));
+    const other = until('it', () => Promise.resolve({ is: 3 }));
+    await expect(cancelled).rejects.toThrow(Blocked);
+    await expect(other).resolves.toBe(3);
   });
 });

@@ -17,7 +17,8 @@ export const testPodLabel = 'etcdoperator.dev/e2e';
 
 const defaultDelaySeconds = 60;
 const fastNamespaces = ['kube-system', 'etcd-operator-system'];
-const volumeName = 'slow-start';
+/** The volume whose ConfigMap is created late. */
+export const slowStartVolume = 'slow-start';
 
 /**
  * The kubelet doubles its pause after each failed mount, so it tries again after about 32, 64, 128 and 250 s. The
@@ -90,8 +91,8 @@ async function review(kube: Kube, { uid, namespace, object }: AdmissionRequest):
 /** The first container mounts the volume, because the kubelet does not wait for an unused one. */
 function delayPatch({ spec }: Pod, seconds: number, uid: string): object {
   if (seconds === 0) return {};
-  const volume = { name: volumeName, configMap: { name: `${volumeName}-${seconds}s-${uid}` } };
-  const mount = { name: volumeName, mountPath: `/${volumeName}`, readOnly: true };
+  const volume = { name: slowStartVolume, configMap: { name: `${slowStartVolume}-${seconds}s-${uid}` } };
+  const mount = { name: slowStartVolume, mountPath: `/${slowStartVolume}`, readOnly: true };
   const patch = [
     appendOperation('/spec/volumes', spec?.volumes, volume),
     appendOperation('/spec/containers/0/volumeMounts', spec?.containers[0]?.volumeMounts, mount),
@@ -106,7 +107,7 @@ const appendOperation = (path: string, list: readonly object[] | undefined, item
 function releaser(kube: Kube, signal?: AbortSignal): (pod: Pod) => Promise<void> {
   const scheduled = new Set<string>();
   return async (pod) => {
-    const name = pod.spec?.volumes?.find((volume) => volume.name === volumeName)?.configMap?.name;
+    const name = pod.spec?.volumes?.find((volume) => volume.name === slowStartVolume)?.configMap?.name;
     if (name === undefined || pod.spec?.nodeName === undefined || scheduled.has(name)) return;
     scheduled.add(name);
     sleep(Number(/-(\d+)s-/.exec(name)?.[1]) * releaseShare * 1000, undefined, { signal })
