@@ -6,7 +6,7 @@ import { admissionOfObjects, admissionOfPods } from './admission/mutating-polici
 import { applications } from './clients/real-applications.ts';
 import { argoCD } from './install/argo-cd.ts';
 import { byHand } from './membership/changes-with-etcdctl.ts';
-import { changeOfFive, changeOfOne, changeOfThree, changeThatFails } from './rollout/spec-change.ts';
+import { changeOfFive, changeOfOne, changeOfThree } from './rollout/spec-change.ts';
 import { claimDeleted } from './membership/pvc-deleted.ts';
 import { coldStart } from './lifecycle/cold-start.ts';
 import { namespaceRestore } from './recovery/namespace-restore.ts';
@@ -32,7 +32,7 @@ import { drained, drainedAmidGrowth } from './membership/node-drain.ts';
 import { falseAlarms } from './degraded/false-alarms.ts';
 import { helmUmbrella } from './install/helm-umbrella-chart.ts';
 import { helmUpgrades } from './install/helm-upgrade.ts';
-import { hibernate, hibernateAndResize } from './lifecycle/hibernate.ts';
+import { hibernate } from './lifecycle/hibernate.ts';
 import { ipv6 } from './network/ipv6.ts';
 import { manyUsers } from './auth/many-users.ts';
 import { medium } from './storage/memory-and-volumes.ts';
@@ -58,7 +58,6 @@ import { closedByDefault, closedWithPasswords } from './auth/closed-from-the-sta
 import { firstSwitch } from './auth/first-switch.ts';
 import { revokedAfterRecovery, revokedWatch } from './auth/revocation.ts';
 import { passwordOnly, passwordOnlyChange } from './auth/password-only.ts';
-import { paused } from './lifecycle/pause.ts';
 import { placementSpread } from './membership/placement-spread.ts';
 import { placementRestore, placementStandby } from './membership/placement-of-restores-and-standbys.ts';
 import { placementFive } from './membership/placement-of-five-members.ts';
@@ -99,17 +98,15 @@ import { loadBalancer } from './network/load-balancer.ts';
 import { clone } from './recovery/clone.ts';
 import { lostCluster, lostClusterWithoutPolicy } from './recovery/lost-cluster-from-snapshots.ts';
 import { podAdditions } from './rollout/pod-additions.ts';
-import { restricted } from './admission/restricted-pod-security.ts';
 import { retention } from './lifecycle/volume-retention.ts';
 import { saved, schedule } from './backups/automatic-snapshots.ts';
 import { scale } from './membership/scale.ts';
-import { sideBySide } from './lifecycle/two-clusters-in-a-namespace.ts';
 import { slowRollout, wrongSpecStops } from './rollout/slow-starts.ts';
 import { snapshot, snapshotInS3 } from './backups/snapshots.ts';
 import { standby } from './standby/follow-source.ts';
 import { peerIssuer, peerSecret } from './tls/peer-issuer.ts';
 import { preparedRestores } from './recovery/restore-with-prepared-pods.ts';
-import { correction, failedChange } from './rollout/wrong-spec-corrected.ts';
+import { correction } from './rollout/wrong-spec-corrected.ts';
 import { sidecars } from './rollout/sidecars.ts';
 import { unreadySidecar } from './membership/unready-sidecar.ts';
 import { secretsChanged } from './tls/changed-secrets.ts';
@@ -176,7 +173,6 @@ export const scenarios: readonly Scenario[] = [
   peerIssuer,
   peerSecret,
   sidecars,
-  failedChange,
   correction,
   unreadySidecar,
   proxy,
@@ -208,7 +204,6 @@ export const scenarios: readonly Scenario[] = [
   resize,
   outOfMemory,
   changeOfFive,
-  changeThatFails,
   wrongSpecStops,
   slowRollout,
   newConnections,
@@ -252,7 +247,6 @@ export const scenarios: readonly Scenario[] = [
   byHand,
   repair,
   hibernate,
-  hibernateAndResize,
   argoCD,
   claimDeleted,
   volumesLost,
@@ -277,15 +271,12 @@ export const scenarios: readonly Scenario[] = [
   namespaceRestore,
   changeOfOne,
   restartOfOne,
-  sideBySide,
   standby,
   monitoring,
-  paused,
   orphaned,
   onlyMember,
   ...create,
   tlsFromTheStart,
-  restricted,
   operatorKilledOften,
   operatorKilled,
   history,

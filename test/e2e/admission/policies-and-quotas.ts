@@ -1,22 +1,24 @@
 // Policies, quotas and webhooks of others, as real objects: members are created and upgraded under each of them.
 import { applyCluster, conditionOf, waitUntilSettled, untilCluster } from '../../support/e2e/etcdcluster.ts';
+import { assertInvariant } from '../../support/e2e/failures.ts';
 import { nodeKind, podKind, quotaKind } from '../../support/e2e/kinds.ts';
 import { memberPods } from '../../support/e2e/members.ts';
 import { applyPolicy, mutatingPolicyKinds, validatingPolicyKinds, type AnyKind } from '../../support/e2e/policies.ts';
-import type { Scenario } from '../../support/e2e/scenario.ts';
+import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
 import { waitForVersion, changeVersion, v36, v37 } from '../../support/e2e/version-changes.ts';
 
 const core = (kind: string, plural: string): AnyKind => ({ apiVersion: 'v1', kind, plural, namespaced: true });
 const limitRanges = core('LimitRange', 'limitranges');
 
-/** A minimum for each container, and a policy that wants a label and probes. */
+/** The restricted Pod Security level, a minimum for each container, and a policy that wants a label and probes. */
 const strict: Scenario = {
   name: 'policies',
   level: 'full',
   builds: ['etcd-3.7'],
   group: 'namespace',
   run: async (run) => {
+    await expectPodSecurityEnforced(run);
     const limits = [{ type: 'Container', min: { memory: '16Mi' } }];
     await run.api.create(limitRanges, { metadata: { name: 'limits', namespace: run.namespace }, spec: { limits } });
     const validations = [
@@ -40,6 +42,16 @@ const strict: Scenario = {
     await Promise.all([checked, changeVersion(run, 'etcd', { size: 3, version: v37 })]);
   },
 };
+
+/** The namespace of each scenario has this level. Only this one checks that it refuses a Pod. */
+async function expectPodSecurityEnforced({ api, namespace, writerImage: image }: ScenarioRun): Promise<void> {
+  const pod = { metadata: { name: 'ordinary', namespace }, spec: { containers: [{ name: 'ordinary', image }] } };
+  const answer = await api.create(podKind, pod).then(() => 'it was created', String);
+  assertInvariant(
+    /403 .*PodSecurity "restricted/.test(answer),
+    `an ordinary Pod was not refused for its security: ${answer}`,
+  );
+}
 
 /** As many Pods as there are now. */
 const quota: Scenario = {

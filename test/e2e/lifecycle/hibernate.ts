@@ -1,35 +1,62 @@
-// Size 0: no member runs, every claim stays. Woken at the same size it is the same members; at another size those come
-// back first and others join or leave then. What was acknowledged before is there after.
+// A pause, and size 0. While a cluster is paused, nothing is done. At size 0 no member runs, and every claim stays.
+// Woken at the same size it has the same members. At another size those come back first, and others then join or leave.
 import { checkMembers } from '../../support/e2e/check.ts';
 import { applyCluster, conditionOf, getCluster, waitForPlan, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
-import { memberClaims, memberPods, namesOf, uidsOf } from '../../support/e2e/members.ts';
+import { deletePods, memberClaims, memberPods, namesOf, uidsOf } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
-import { until } from '../../support/e2e/wait.ts';
+import { expectStays, until } from '../../support/e2e/wait.ts';
 import { startWriter } from '../../support/e2e/writer.ts';
 
 export const hibernate: Scenario = {
   name: 'hibernate',
   level: 'extended',
   group: 'namespace',
-  run: (run) => sleepAndWake(run, 'same', { before: 3, after: 3 }),
+  run: async (run) => {
+    await createWithPauses(run);
+    await sleepAndWake(run, 'etcd', { before: 3, after: 3 });
+    await sleepAndWake(run, 'etcd', { before: 3, after: 1 });
+    await sleepAndWake(run, 'etcd', { before: 1, after: 3 });
+  },
 };
 
-export const hibernateAndResize: Scenario = {
-  name: 'hibernate-and-resize',
-  level: 'full',
-  group: 'namespace',
-  run: (run) =>
-    Promise.all([
-      sleepAndWake(run, 'larger', { before: 1, after: 3 }),
-      sleepAndWake(run, 'smaller', { before: 3, after: 1 }),
-    ]).then(() => undefined),
-};
+/** Pauses before the first member, and with a member that runs. Ends with three members. */
+async function createWithPauses(run: ScenarioRun): Promise<void> {
+  await applyCluster(run, 'etcd', { size: 1, paused: true });
+  await saysPaused(run);
+  await expectStays('the absence of members', 3, () => nothingThere(run));
+  await applyCluster(run, 'etcd', { size: 1, paused: false });
+  await waitUntilSettled(run, 'etcd');
+
+  await applyCluster(run, 'etcd', { size: 3, paused: true });
+  await saysPaused(run);
+  await deletePods(run, await memberPods(run, 'etcd'));
+  await until('the Pod to be gone', async () => podsAre(run, 0));
+  await expectStays('the absence of Pods', 3, () => podsAre(run, 0));
+  await applyCluster(run, 'etcd', { size: 3, paused: false });
+  await waitUntilSettled(run, 'etcd');
+  await checkMembers(run, 'etcd', { size: 3 });
+}
+
+async function saysPaused(run: ScenarioRun): Promise<void> {
+  const cluster = await waitForPlan(run, 'etcd', 'Paused');
+  const reconciling = conditionOf(cluster, 'Reconciling')?.status;
+  assertInvariant(reconciling === 'False', `it is paused and says Reconciling=${reconciling}`);
+}
+
+async function nothingThere(run: ScenarioRun) {
+  const count = (await memberClaims(run, 'etcd')).length + (await memberPods(run, 'etcd')).length;
+  return count === 0 ? { is: true } : { seen: `${count} claims and Pods` };
+}
+
+async function podsAre(run: ScenarioRun, wanted: number) {
+  const { length } = await memberPods(run, 'etcd');
+  return length === wanted ? { is: true } : { seen: `${length} Pods` };
+}
 
 async function sleepAndWake(run: ScenarioRun, name: string, { before, after }: { before: number; after: number }) {
-  await applyCluster(run, name, { size: before });
-  const { status } = await waitUntilSettled(run, name);
-  const writer = await startWriter(run, name);
+  const { status } = await getCluster(run, name);
+  const writer = await startWriter(run, name, { name: `writer-${before}-to-${after}` });
   await writer.waitForWrites(100);
   const claims = uidsOf(await memberClaims(run, name));
   const names = namesOf(await memberPods(run, name));

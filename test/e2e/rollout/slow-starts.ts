@@ -2,13 +2,20 @@
 // with the profile `cloud`.
 import { checkSameMembers } from '../../support/e2e/check.ts';
 import { setStartDelay } from '../../support/e2e/cloud.ts';
-import { applyCluster, untilCluster, waitUntilSettled, type ClusterSpecInput } from '../../support/e2e/etcdcluster.ts';
+import {
+  applyCluster,
+  untilCluster,
+  waitForPlan,
+  waitUntilSettled,
+  type ClusterSpecInput,
+} from '../../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../../support/e2e/failures.ts';
 import { podKind } from '../../support/e2e/kinds.ts';
-import { expectPodsRecreated, memberPods, remainingPods, type MemberPod } from '../../support/e2e/members.ts';
+import { expectPodsRecreated, memberPods, type MemberPod } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { createClusterWithWriter, expectServedThroughout } from '../../support/e2e/under-writer.ts';
 import { untilWatched } from '../../support/e2e/wait.ts';
+import { expectRolloutStopped } from './spec-change.ts';
 
 const slowStartSeconds = 240;
 
@@ -45,8 +52,17 @@ export const wrongSpecStops: Scenario = {
   causes: { stalls: ['RolloutStalled'], unstartablePods: true },
   async run(run) {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 }, { rate: 5 });
-    await expectEarlyStop(run, { etcd: { extraArgs: { 'no-such-flag': 'x' } } }, 2);
-    await expectEarlyStop(run, { image: { repository: 'example.invalid/etcd' } }, 3);
+    await expectEarlyStop(
+      run,
+      { etcd: { extraArgs: { 'no-such-flag': 'x' } } },
+      { words: 'flag provided but not defined', left: 2 },
+    );
+    await expectEarlyStop(
+      run,
+      { image: { repository: 'example.invalid/etcd' } },
+      { words: 'cannot be pulled', left: 3 },
+    );
+    await requestTooMuchCPU(run);
     await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 3);
   },
@@ -56,7 +72,11 @@ export const wrongSpecStops: Scenario = {
 const maxReportSeconds = 30;
 
 /** The rollout is Stalled soon after the first failure of a container, and not before. `left` members keep their Pods. */
-async function expectEarlyStop(run: ScenarioRun, spec: ClusterSpecInput, left: number): Promise<void> {
+async function expectEarlyStop(
+  run: ScenarioRun,
+  spec: ClusterSpecInput,
+  expected: { words: string; left: number },
+): Promise<void> {
   const { api, namespace } = run;
   const before = await memberPods(run, 'etcd');
   const isNew = ({ metadata }: MemberPod) => before.every((old) => old.metadata.uid !== metadata.uid);
@@ -75,10 +95,15 @@ async function expectEarlyStop(run: ScenarioRun, spec: ClusterSpecInput, left: n
   const told = `RolloutStalled ${seconds.toFixed(1)} s after the first failure of a container`;
   run.logProgress(told);
   assertInvariant(seconds > -1 && seconds < maxReportSeconds, told);
-  const same = await remainingPods(run, 'etcd', before);
-  assertInvariant(same.length === left, `${same.length} Pods are as they were`);
-  await applyCluster(run, 'etcd', { size: 3 });
-  await waitUntilSettled(run, 'etcd');
+  await expectRolloutStopped(run, before, expected);
+}
+
+/** A Pod without a node has not failed, so the rollout waits. */
+async function requestTooMuchCPU(run: ScenarioRun): Promise<void> {
+  const before = await memberPods(run, 'etcd');
+  await applyCluster(run, 'etcd', { size: 3, resources: { requests: { cpu: '1000' } } });
+  await waitForPlan(run, 'etcd', 'RollingOut');
+  await expectRolloutStopped(run, before, { words: 'Insufficient cpu', left: 2 });
 }
 
 const hasFailedContainer = ({ status }: MemberPod): boolean =>

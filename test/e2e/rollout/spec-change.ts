@@ -1,7 +1,5 @@
-// A changed spec reaches three members, or five, one at a time, under a writer, and labels without a restart; changes
-// that are wrong stop at the first member and are mended by changing the spec again; a single member is changed without
-// an outage.
-import type { Reason } from '../../../src/crd/reasons.ts';
+// A changed spec reaches three members, or five, one at a time, under a writer, and labels without a restart. A missing
+// image stops no member. A single member is changed without an outage.
 import { checkMembers, checkSameMembers } from '../../support/e2e/check.ts';
 import {
   applyCluster,
@@ -18,6 +16,7 @@ import {
   memberPods,
   uidsOf,
   watchMaxUnavailable,
+  type MemberPod,
 } from '../../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../../support/e2e/under-writer.ts';
@@ -48,31 +47,7 @@ export const changeOfThree: Scenario = {
     await expectPodsRecreated(run, 'etcd', before);
     await leaderLast(run);
 
-    // An image is tried before a member is stopped for it.
-    await wrong(run, { image: { repository: 'example.invalid/etcd' } }, { words: 'cannot be pulled', left: 3 });
-    await checkSameMembers(run, 'etcd', names);
-    await expectServedThroughout(writer, 3);
-  },
-};
-
-/** Each wrong spec stops at the first member, which is seen only when that member does not come back. */
-export const changeThatFails: Scenario = {
-  name: 'change-that-fails',
-  level: 'full',
-  group: 'namespace',
-  causes: { stalls: ['RolloutStalled'] },
-  run: async (run) => {
-    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
-    await wrong(
-      run,
-      { etcd: { extraArgs: { 'no-such-flag': 'x' } } },
-      { words: 'flag provided but not defined', left: 2 },
-    );
-    await wrong(
-      run,
-      { resources: { requests: { cpu: '1000' } } },
-      { words: 'Insufficient cpu', left: 2, reason: 'RollingOut' },
-    );
+    await changeToMissingImage(run);
     await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 3);
   },
@@ -125,18 +100,20 @@ async function changed(run: ScenarioRun, spec: ClusterSpecInput): Promise<void> 
   await waitUntilSettled(run, 'etcd');
 }
 
-/**
- * It stops before the first member, or at it, in these words, and heals by itself when it is taken back. `left`: as
- * they were, and serving.
- */
-async function wrong(
-  run: ScenarioRun,
-  spec: ClusterSpecInput,
-  { words, left, reason = 'RolloutStalled' }: { words: string; left: number; reason?: Reason },
-): Promise<void> {
+/** An image is tried before a member is stopped for it. The rollout heals by itself when the edit is taken back. */
+async function changeToMissingImage(run: ScenarioRun): Promise<void> {
   const before = await memberPods(run, 'etcd');
-  await applyCluster(run, 'etcd', { size: 3, ...spec });
-  await waitForPlan(run, 'etcd', reason);
+  await applyCluster(run, 'etcd', { size: 3, image: { repository: 'example.invalid/etcd' } });
+  await waitForPlan(run, 'etcd', 'RolloutStalled');
+  await expectRolloutStopped(run, before, { words: 'cannot be pulled', left: 3 });
+}
+
+/** Waits for these words in the plan, and then takes the edit back. `left` of the Pods `before` are kept, and serve. */
+export async function expectRolloutStopped(
+  run: ScenarioRun,
+  before: readonly MemberPod[],
+  { words, left }: { words: string; left: number },
+): Promise<void> {
   // A kubelet first tells that the old container has ended.
   const status = await untilCluster(run, 'etcd', `to say "${words}"`, ({ status: seen }) => {
     const message = seen?.plan?.message ?? '';

@@ -17,31 +17,7 @@ const size = 3;
 const wrong = (fault: Fault) => ({ size, pod: { env: [{ name: 'FAULT', value: fault }] } });
 const maintenance = { windows: [{ schedule: '0 0 29 2 *', duration: '1m' }] };
 
-/** The canary can dial no peer. The rollout stalls in time, and recovers if the user does what the action says. */
-export const failedChange: Scenario = {
-  name: 'failed-change',
-  level: 'full',
-  group: 'namespace',
-  onlyLocal: true,
-  causes: { stalls: ['RolloutStalled'] },
-  run: async (run) => {
-    await applyFaultPolicy(run);
-    const { writer } = await createClusterWithWriter(run, 'etcd', { size }, { rate: 5 });
-    await applyCluster(run, 'etcd', wrong('cannotDial'));
-    const { action = '' } = { ...(await waitForPlan(run, 'etcd', 'RolloutStalled')).status?.plan };
-    const { canary, others } = await podsByFault(run);
-    const seconds =
-      (Date.now() - Date.parse(canary.status?.containerStatuses?.[0]?.state?.running?.startedAt ?? '')) / 1000;
-    assertInvariant(seconds <= 120, `the rollout has stalled ${String(seconds)} s after the start of etcd`);
-    assertInvariant(action.includes('revert `spec.pod`'), `the action is: ${action}`);
-
-    await applyCluster(run, 'etcd', { size, maintenance });
-    await expectSettledWith(run, others);
-    await expectServedThroughout(writer, size);
-  },
-};
-
-/** A revert arrives outside of a maintenance window: at an unready canary, and at first members without a quorum. */
+/** A revert arrives outside of a maintenance window: at a failing canary, and at first members without a quorum. */
 export const correction: Scenario = {
   name: 'correction',
   level: 'full',
@@ -50,12 +26,32 @@ export const correction: Scenario = {
   causes: { stalls: ['RolloutStalled', 'Unreachable', 'SidecarFailing'] },
   run: async (run) => {
     await applyFaultPolicy(run);
-    await Promise.all([revertWhilePaused(run), correctFirstMembers(run)]);
+    await Promise.all([revertCanaries(run), correctFirstMembers(run)]);
   },
 };
 
-async function revertWhilePaused(run: ScenarioRun): Promise<void> {
+async function revertCanaries(run: ScenarioRun): Promise<void> {
   const { writer } = await createClusterWithWriter(run, 'etcd', { size }, { rate: 5 });
+  await revertAsAdvised(run);
+  await revertWhilePaused(run);
+  await expectServedThroughout(writer, size);
+}
+
+/** The canary can dial no peer. The rollout stalls in time, and recovers if the user does what the action says. */
+async function revertAsAdvised(run: ScenarioRun): Promise<void> {
+  await applyCluster(run, 'etcd', wrong('cannotDial'));
+  const { action = '' } = { ...(await waitForPlan(run, 'etcd', 'RolloutStalled')).status?.plan };
+  const { canary, others } = await podsByFault(run);
+  const seconds =
+    (Date.now() - Date.parse(canary.status?.containerStatuses?.[0]?.state?.running?.startedAt ?? '')) / 1000;
+  assertInvariant(seconds <= 120, `the rollout has stalled ${String(seconds)} s after the start of etcd`);
+  assertInvariant(action.includes('revert `spec.pod`'), `the action is: ${action}`);
+
+  await applyCluster(run, 'etcd', { size, maintenance });
+  await expectSettledWith(run, others);
+}
+
+async function revertWhilePaused(run: ScenarioRun): Promise<void> {
   await applyCluster(run, 'etcd', wrong('unready'));
   await until('a canary with the injected container', async () => {
     const statuses = (await memberPods(run, 'etcd')).flatMap(({ status }) => status?.containerStatuses ?? []);
@@ -68,7 +64,6 @@ async function revertWhilePaused(run: ScenarioRun): Promise<void> {
   assertInvariant(action.includes('spec.rollout.paused'), `the action is: ${action}`);
   await applyCluster(run, 'etcd', { size, maintenance });
   await expectSettledWith(run, others);
-  await expectServedThroughout(writer, size);
 }
 
 async function correctFirstMembers(run: ScenarioRun): Promise<void> {
