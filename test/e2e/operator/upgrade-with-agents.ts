@@ -68,7 +68,9 @@ export const upgradeWithAgents: Scenario = {
     await changeImage(newImage, () => rollBack(run, oldImage));
     await backup.restoresAllWrites('rolled-back');
     await changeImage(oldImage, () => replaceOperator(run));
-    await Promise.all([backup.restores(), migration.switches()]);
+    // The restores start two clusters, which would take the CPU from a cutover that has 10 s.
+    await migration.switches();
+    await backup.restores();
   },
 };
 
