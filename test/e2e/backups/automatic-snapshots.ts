@@ -47,6 +47,7 @@ export const schedule: Scenario = {
   name: 'snapshot-schedule',
   level: 'full',
   group: 'namespace',
+  idle: true,
   run: async (run) => {
     await createBackupClaim(run);
     await applyCluster(run, 'etcd', { size: 1, backup });

@@ -22,6 +22,7 @@ export const pluginOperations: Scenario = {
   name: 'plugin-operations',
   level: 'full',
   group: 'namespace',
+  idle: true,
   run: async (run) => {
     const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
     run.atEnd(() => rm(folder, { recursive: true }));

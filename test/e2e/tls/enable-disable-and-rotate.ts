@@ -160,6 +160,7 @@ export const tlsRotation: Scenario = {
   name: 'ca-replaced',
   level: 'full',
   group: 'namespace',
+  idle: true,
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3, tls: secure });
     await expectModes(run, 'Require Require');
@@ -179,6 +180,7 @@ export const tlsShortRotation: Scenario = {
   name: 'ca-replaced-sooner',
   level: 'full',
   group: 'namespace',
+  idle: true,
   run: async (run) => {
     await setStartDelay(run, 0);
     await applyCluster(run, 'etcd', { size: 3, tls: secure });

@@ -37,6 +37,8 @@ export interface Scenario {
   readonly timeoutSeconds?: number;
   /** As how many ordinary scenarios its CPU load counts, so that fewer run beside it. Default: 1. */
   readonly weight?: number;
+  /** Mostly waits for a timer of the product, so it holds no slot of the run. */
+  readonly idle?: true;
   readonly group: IsolationGroup;
   /** Mostly waits for a timer of the product, so it holds no slot of the run. */
   readonly idle?: true;
