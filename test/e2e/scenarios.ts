@@ -1,4 +1,4 @@
-// All scenarios, in the order in which a group takes them: the long ones first, so that those of a group end together.
+// The scenarios, in the order in which a group takes them: the long ones first, so that those of a group end together.
 import { robustnessScenario } from '../robustness/scenario.ts';
 import { drawSchedule } from '../robustness/schedule.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
@@ -143,7 +143,6 @@ import { wrongClock } from './operator/wrong-clock.ts';
 
 export const scenarios: readonly Scenario[] = [
   tlsRotation,
-  tlsShortRotation,
   pluginOperations,
   ...applications,
   twenty,
@@ -205,7 +204,6 @@ export const scenarios: readonly Scenario[] = [
   outOfMemory,
   changeOfFive,
   wrongSpecStops,
-  slowRollout,
   newConnections,
   ...troubledVersions,
   imageByHand,
@@ -213,9 +211,6 @@ export const scenarios: readonly Scenario[] = [
   ...moveIn,
   moveInRollback,
   networkPolicy,
-  storeInside,
-  storeOutside,
-  migrationUnderDefaultDeny,
   ...troubledMoveIn,
   plugin,
   releasedPlugin,
@@ -322,7 +317,10 @@ export const scenarios: readonly Scenario[] = [
   robustnessScenario(drawSchedule(1, 3)),
 ];
 
-/** What `npm test -- --profile cloud` runs, the long ones first. */
+/**
+ * What `npm test -- --profile cloud` runs, the long ones first. Those that are only in this list need its slow starts
+ * or its NetworkPolicies.
+ */
 export const cloudScenarios: readonly Scenario[] = [
   tlsShortRotation,
   slowRollout,

@@ -1,5 +1,5 @@
 // The production sample in a namespace that blocks all connections by default, with the policies of the sample for
-// that. Only the profile `cloud` enforces them, so only there does a scenario expect a connection to fail.
+// that. Only the profile `cloud` enforces them, so these scenarios run only with it.
 import type { Destination } from '../../../src/crd/schema/destination.ts';
 import { applyDefaultDeny } from '../../support/e2e/cloud.ts';
 import { conditionOf, untilCluster, waitUntilSettled } from '../../support/e2e/etcdcluster.ts';
@@ -35,7 +35,7 @@ export const storeInside: Scenario = {
     const writer = await startProduction(run, destination);
     await restoreDeletedKey(run);
     await expectServedThroughout(writer, 3);
-    if (run.profile === 'cloud') await expectOnlyListedSources(run, store);
+    await expectOnlyListedSources(run, store);
   },
 };
 
@@ -48,7 +48,7 @@ export const storeOutside: Scenario = {
     const destination = await startExternalS3(run);
     await applyDefaultDeny(run, 'etcd-store-outside');
     await expectServedThroughout(await startProduction(run, destination), 3);
-    if (run.profile === 'cloud') await expectHints(run);
+    await expectHints(run);
   },
 };
 

@@ -34,7 +34,7 @@ export const slowRollout: Scenario = {
     const starts = (await memberPods(run, 'etcd')).map(secondsToStart);
     run.logProgress(`the Pods have started after ${starts.join(', ')} s`);
     const wereSlow = starts.every((seconds) => seconds >= slowStartSeconds);
-    assertInvariant(run.profile !== 'cloud' || wereSlow, 'a Pod has started too early');
+    assertInvariant(wereSlow, 'a Pod has started too early');
     await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 3);
   },
