@@ -76,7 +76,7 @@ describe('npm test', () => {
   });
 
   test('takes any scenario by its name with the profile cloud', () => {
-    expect(namesOf(selectTests({ profile: 'cloud', only: ['e2e:paused'] }, contract).scenarios)).toEqual(['paused']);
+    expect(namesOf(selectTests({ profile: 'cloud', only: ['e2e:resize'] }, contract).scenarios)).toEqual(['resize']);
   });
 
   test('takes everything with --all', () => {
