@@ -1,4 +1,4 @@
-// The scenarios, in the order in which a group takes them: the long ones first, so that those of a group end together.
+// The scenarios. A run starts the longest first, and those without a known time in this order.
 import { robustnessScenario } from '../robustness/scenario.ts';
 import { drawSchedule } from '../robustness/schedule.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
@@ -327,6 +327,6 @@ export const cloudScenarios: readonly Scenario[] = [
   storeOutside,
   storeInside,
   migrationUnderDefaultDeny,
-  ...scenarios.filter(({ level }) => level === 'core'),
+  ...scenarios.filter(({ level, group }) => ['smoke', 'core'].includes(level) && group !== 'operator'),
   wrongSpecStops,
 ];

@@ -92,7 +92,11 @@ const isOfCloud = ({ name }: Scenario): boolean => cloudScenarios.some((each) =>
 
 /** The tests that a run with the profile can take: only scenarios. Without `--only`, it takes those of the profile. */
 const listCloudTests = (): readonly ListedTest[] =>
-  scenarios.map((each) => ({ stage: 'e2e', name: each.name, level: isOfCloud(each) ? 'smoke' : 'full' }));
+  scenariosFor({ profile: 'cloud' }).map((each) => ({
+    stage: 'e2e',
+    name: each.name,
+    level: isOfCloud(each) ? 'smoke' : 'full',
+  }));
 
 /** All tests, also those that this machine skips. */
 function listTests(options: TestOptions, tests: readonly ContractTest[]): readonly ListedTest[] {

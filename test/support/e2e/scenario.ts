@@ -40,8 +40,6 @@ export interface Scenario {
   /** Mostly waits for a timer of the product, so it holds no slot of the run. */
   readonly idle?: true;
   readonly group: IsolationGroup;
-  /** Mostly waits for a timer of the product, so it holds no slot of the run. */
-  readonly idle?: true;
   /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;
   /**
