@@ -2,6 +2,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { canonicalServerName } from '../values/server-name.ts';
 import { isIssuedBy } from './chain.ts';
+import { cacheByDigest } from './digest-cache.ts';
 
 /** A certificate with its private key, both as PEM. */
 export interface KeyPair {
@@ -73,13 +74,15 @@ export function parentsOf(bundle: string, pool: readonly string[]): readonly str
 }
 
 /** Whether the key belongs to the certificate. */
-export function keyMatchesCertificate({ certificate, key }: KeyPair): boolean {
+export const keyMatchesCertificate = ({ certificate, key }: KeyPair): boolean => checkPrivateKey(certificate, key);
+
+const checkPrivateKey = cacheByDigest((certificate: string, key: string): boolean => {
   try {
     return new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key));
   } catch {
     return false;
   }
-}
+});
 
 /** The digest, subject, issuer, names and validity of one PEM certificate, as a list of one. Empty if it is invalid. */
 function parseCertificateFacts(block: string): readonly CertificateFacts[] {
@@ -97,13 +100,13 @@ function parseCertificateFacts(block: string): readonly CertificateFacts[] {
   ];
 }
 
-function tryParseCertificate(block: string): X509Certificate | undefined {
+const tryParseCertificate = cacheByDigest((block: string): X509Certificate | undefined => {
   try {
     return new X509Certificate(block);
   } catch {
     return undefined;
   }
-}
+});
 
 /** Parses subject alternative names, which Node.js writes as `DNS:a, IP Address:10.0.0.1`. */
 export const parseAltNames = (text: string): readonly string[] =>
