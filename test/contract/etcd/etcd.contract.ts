@@ -243,6 +243,13 @@ export function etcdContract(name: string, prepare: () => Promise<TestEnv>): voi
       expect(containerEndOf({ message }).cause).toBe('EmptyDisk');
     });
 
+    test('it ends with the same cause if the URL in that ticket has another scheme than its own', async () => {
+      const site = env.place('emptied');
+      env.start(site, toVoidedTicket({ ...site, peerURL: site.peerURL.replace('http:', 'https:') }, { token }));
+      const message = await eventually(env, async () => ended(env, site));
+      expect(containerEndOf({ message }).cause).toBe('EmptyDisk');
+    });
+
     test('one that the others cannot call serves with any of them: what it calls carries what both say', async () => {
       const x = env.place('x');
       const y = env.place('y');

@@ -80,13 +80,15 @@ function firstStart(options: StartOptions, raft: FakeRaft): ResolvedIdentity | {
     const [name = '', peerURL = ''] = one.split('=');
     return { name, peerURL };
   });
-  if (!listed.some(({ name, peerURL }) => name === options.name && peerURL === options.peerURL)) {
+  // Only for a new cluster does etcd compare its own URL with the list. A voided ticket has http also with TLS.
+  const own = listed.filter(({ name }) => name === options.name);
+  if (!own.some(({ peerURL }) => options.state !== 'new' || peerURL === options.peerURL)) {
     return {
       exit: `--initial-cluster has ${options.initialCluster} but missing from it: ${options.name}=${options.peerURL}`,
     };
   }
   const peer = listed
-    .filter(({ peerURL }) => peerURL !== options.peerURL)
+    .filter(({ name }) => name !== options.name)
     .flatMap(({ peerURL }) => [...raft.running.values()].filter((run) => run.peerURL === peerURL))
     .find((run) => !raft.cut.has(run.host) && !raft.cut.has(options.host) && raft.canDial(options.host, run.host));
   return options.state === 'new' ? bootstrap(options, listed, peer) : join(options, listed, peer);
