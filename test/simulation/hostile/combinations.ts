@@ -5,7 +5,7 @@ import { seededRandom } from '../../support/sampling.ts';
 export const dimensions = {
   size: ['three', 'one', 'five'],
   medium: ['disk', 'memory'],
-  transport: ['plain', 'tls'],
+  transport: ['tls', 'plain'],
   symptom: [
     'noSymptom',
     'exits',

@@ -62,7 +62,7 @@ class Run {
     this.#operator = new TestOperator(world.env, this.#write, {
       random: seededBytes(3),
       clock: world.clocks?.operatorClock,
-    });
+    }).withoutCertificateController();
     this.#certificates = new CertificateControllerHarness(world.env, this.#write);
     this.#operations = new OperationControllerHarness(world.env, this.#write);
   }
@@ -202,7 +202,10 @@ class Run {
   #restartWithOtherDomain(): void {
     const { env } = this.#world;
     this.#world.operatorDomain = otherDomain;
-    this.#operator = new TestOperator(env, this.#write, { random: seededBytes(4), clusterDomain: otherDomain });
+    this.#operator = new TestOperator(env, this.#write, {
+      random: seededBytes(4),
+      clusterDomain: otherDomain,
+    }).withoutCertificateController();
     this.#certificates = new CertificateControllerHarness(env, this.#write, otherDomain);
     this.#judge.note(`operator: restarts with the domain ${otherDomain}`);
   }

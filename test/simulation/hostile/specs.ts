@@ -1,8 +1,7 @@
 // The specs of a combination: the first one, the edit of its activity, and the settings that cause its symptom.
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
-import { tlsSpec } from '../../support/loop/certificates.ts';
-import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec, plainHTTP, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import type { Combination } from './combinations.ts';
 
 export const sizeOf = ({ size }: Combination): number => ({ one: 1, three: 3, five: 5 })[size];
@@ -34,9 +33,9 @@ export const firstQuotaMiB = 32;
 export const firstSpecOf = (c: Combination): SpecChanges => ({
   size: sizeOf(c),
   version: versions.old,
-  etcd: { ...exampleSpec().etcd, backendQuota: `${String(firstQuotaMiB)}Mi` },
+  etcd: { ...loopSpec().etcd, backendQuota: `${String(firstQuotaMiB)}Mi` },
   ...(c.medium === 'memory' && { storage: { medium: 'Memory', size: '1Gi' } }),
-  ...(c.transport === 'tls' && { tls: tlsSpec('Require', 'Require') }),
+  ...(c.transport === 'plain' && { tls: plainHTTP }),
   ...(c.cause === 'workingSpec' && badSettingOf(c).set),
 });
 

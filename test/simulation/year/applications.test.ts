@@ -26,7 +26,7 @@ interface Day {
 async function daysOf(years: number, lifetimes: object, isHeld = false): Promise<readonly Day[]> {
   const env = new TestEnv();
   const controller = new CertificateControllerHarness(env);
-  const { client, peer } = tlsSpec('Require', 'Disabled');
+  const { client, peer } = tlsSpec('Require', 'Require');
   const metadata = { ...at, annotations: { [annotations.holdCARotation]: String(isHeld) } };
   await env.others.create(etcdClusters, { metadata, spec: exampleSpec({ tls: { client, peer, ...lifetimes } }) });
   const read = async (name: string, file: string) =>

@@ -16,7 +16,7 @@ import type { AuthEntry } from '../../../src/etcd/auth.ts';
 import { derivePassword } from '../../../src/etcd/seeded-password.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
 import { configMapKind, secretKind } from '../../../src/kube/objects.ts';
-import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import { CertificateControllerHarness, withCertificates } from './certificates.ts';
 import { authOf } from '../fakes/auth.ts';
 import { untilSettled } from './loop-end.ts';
@@ -35,7 +35,7 @@ export const delegatingAuth = {
 export async function delegatingCluster(changes: SpecChanges = {}): Promise<TestEnv> {
   const env = new TestEnv();
   env.kubelet.nodes = 9;
-  const spec = exampleSpec({ size: 3, ...isolatingSettings(), auth: delegatingAuth, ...changes });
+  const spec = loopSpec({ size: 3, ...isolatingSettings(), auth: delegatingAuth, ...changes });
   await env.others.create(etcdClusters, { metadata: { ...at }, spec });
   await untilSettled(env, withCertificates(new TestOperator(env), new CertificateControllerHarness(env)));
   return env;

@@ -22,7 +22,7 @@ import { orAbsent } from '../../../src/kube/absent.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import { configMapKind, secretKind, type Secret } from '../../../src/kube/objects.ts';
 import { secretFieldText } from '../../../src/pki/secret-data.ts';
-import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import { delegatingAuth } from './accounts.ts';
 import { CertificateControllerHarness, tlsSpec } from './certificates.ts';
 import { at, TestEnv, type WriteInterceptor } from './loop.ts';
@@ -47,7 +47,7 @@ export const availableStatus = (status: 'True' | 'False', reason = 'QuorumServes
 export const servingStatus = {
   clusterID,
   auth: { enabled: true },
-  tls: { peerMode: 'Disabled', clientMode: 'Require' },
+  tls: { peerMode: 'Require', clientMode: 'Require' },
   ...availableStatus('True'),
 };
 
@@ -109,7 +109,7 @@ export class UserControllerHarness extends ControllerHarness {
   }
 
   async cluster(changes: SpecChanges = {}): Promise<void> {
-    const spec = exampleSpec({ tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth, ...changes });
+    const spec = loopSpec({ tls: tlsSpec('Require', 'Require'), auth: delegatingAuth, ...changes });
     await this.env.others.create(etcdClusters, { metadata: { ...at }, spec });
     await this.env.others.create(secretKind, {
       metadata: { ...at, name: passwordSeedSecretName(at.name) },

@@ -10,7 +10,7 @@ import { CertificateControllerHarness, tlsSpec } from './certificates.ts';
 import { intermediateCA, rootCA, serverCertificate } from '../builders/company-pki.ts';
 import { at, TestEnv, type WriteInterceptor } from './loop.ts';
 import { putSecret } from './users.ts';
-import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
 
 /** The digest of a PEM certificate, or an empty string if it cannot be parsed. */
 const digestOf = (pem: string) => certificateFacts(pem)?.digest ?? '';
@@ -62,8 +62,8 @@ export class CertificateMembers {
     const { env } = members;
     env.now = Date.now();
     await members.provideCertificate(30);
-    const tls = tlsSpec('Require', 'Disabled', isOwn ? {} : { issuer: { type: 'Secret', secretName: 'theirs' } });
-    const spec = exampleSpec({ size: 3, tls });
+    const tls = tlsSpec('Require', 'Require', isOwn ? {} : { issuer: { type: 'Secret', secretName: 'theirs' } });
+    const spec = loopSpec({ size: 3, tls });
     const { metadata } = await env.others.create(etcdClusters, { metadata: { ...at }, spec });
     await members.runReconciles();
     const cluster = { ...at, uid: metadata?.uid ?? '', domain: 'cluster.local' };

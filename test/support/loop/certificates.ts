@@ -41,16 +41,19 @@ export class CertificateControllerHarness extends ControllerHarness {
   }
 }
 
-/** Combines the certificate controller and the cluster controller into one reconciler, as in one operator process. */
-export const withCertificates = (operator: TestOperator, certificates: CertificateControllerHarness) => ({
-  get isStopped(): boolean {
-    return operator.isStopped;
-  },
-  async pass(): Promise<void> {
-    await certificates.pass();
-    await operator.pass();
-  },
-});
+/** Combines the cluster controller with a certificate controller that the test can inspect, in place of its own. */
+export function withCertificates(operator: TestOperator, certificates: CertificateControllerHarness) {
+  operator.withoutCertificateController();
+  return {
+    get isStopped(): boolean {
+      return operator.isStopped;
+    },
+    async pass(): Promise<void> {
+      await certificates.pass();
+      await operator.pass();
+    },
+  };
+}
 
 /** The type of an EtcdCluster's `spec.tls`. */
 type TLS = NonNullable<EtcdClusterSpec['tls']>;

@@ -63,7 +63,9 @@ export async function expectHealed(env: TestEnv, size: number, replaced: readonl
 
 /** For each member, whether its ticket has etcd's check at boot. */
 export const bootChecks = async (env: TestEnv) =>
-  (await listAll(env, configMapKind)).map(({ data }) => hasInitialCorruptCheck(data ?? {}));
+  (await listAll(env, configMapKind))
+    .filter(({ metadata }) => metadata?.name?.endsWith('-ticket'))
+    .map(({ data }) => hasInitialCorruptCheck(data ?? {}));
 
 /** The members that clients can use. */
 export const served = async (env: TestEnv): Promise<readonly string[]> =>

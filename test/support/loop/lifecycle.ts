@@ -13,7 +13,7 @@ import {
   type Kind,
   type KubeObject,
 } from '../../../src/kube/objects.ts';
-import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import type { Propagation } from '../fakes/apiserver-rules.ts';
 import { expectCompleteCluster, untilSettled } from './loop-end.ts';
 import { at, TestOperator, type TestEnv } from './loop.ts';
@@ -65,7 +65,7 @@ export async function clusterOf(env: TestEnv): Promise<EtcdCluster | undefined> 
 
 /** Creates the test's EtcdCluster from the example spec with these changes, without reconciling it. */
 export async function createCluster(env: TestEnv, changes: SpecChanges): Promise<void> {
-  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec(changes) });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec(changes) });
 }
 
 /** Creates the test's EtcdCluster, and reconciles until it is settled. */

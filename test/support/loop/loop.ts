@@ -11,7 +11,7 @@ import type { Kube } from '../../../src/kube/kube.ts';
 import type { WallClock } from '../../../src/kube/operator-clock.ts';
 import type { EventContent } from '../../../src/kube/events.ts';
 import { disruptionBudgetKind, podKind, type KubeObject } from '../../../src/kube/objects.ts';
-import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
 import { admitsAll } from '../fakes/admission.ts';
 import { budgetStatusOf } from '../fakes/evictions.ts';
 import { FakeDriver } from '../fakes/driver.ts';
@@ -22,6 +22,7 @@ import { FakeKubelet } from '../fakes/kubelet.ts';
 import { createDiskCopier } from '../fakes/raft.ts';
 import { agentSource } from '../builders/agents.ts';
 import type { ServerOptions } from '../fakes/server.ts';
+import { BackgroundCertificates } from './background-certificates.ts';
 
 /** Namespace and name of the EtcdCluster under test. */
 export const at = { namespace: 'prod', name: 'shop' };
@@ -74,7 +75,7 @@ export class TestEnv {
   }
 
   async create(size: number): Promise<void> {
-    const spec = exampleSpec({ size });
+    const spec = loopSpec({ size });
     await this.others.create(etcdClusters, { metadata: { ...at }, spec });
   }
 
@@ -188,7 +189,7 @@ export function sequentialRandom(): (bytes: number) => Uint8Array {
   };
 }
 
-/** The cluster controller, reconciling only when a test asks. */
+/** The cluster controller, reconciling only when a test asks, with the certificate controller in the background. */
 export class TestOperator {
   readonly memory: ClusterMemory;
   /** All that it tried, in order. */
@@ -203,6 +204,7 @@ export class TestOperator {
   nextMs: number | undefined;
   readonly #ports: Ports;
   #env: TestEnv;
+  #certificates: BackgroundCertificates | undefined;
 
   constructor(
     env: TestEnv,
@@ -212,6 +214,13 @@ export class TestOperator {
     this.memory = new ClusterMemory(() => hears);
     this.#env = env;
     this.#ports = this.#portsWith(around, traits);
+    this.#certificates = new BackgroundCertificates(at, traits.clusterDomain ?? settings.clusterDomain);
+  }
+
+  /** For a test that runs the certificate controller itself, or shows what happens while that does not run. */
+  withoutCertificateController(): this {
+    this.#certificates = undefined;
+    return this;
   }
 
   /** Continues in another test environment, with its memory and any reconcile in progress. */
@@ -269,16 +278,17 @@ export class TestOperator {
     return this.errors.at(-1) instanceof OperatorStopped;
   }
 
-  /** Runs one reconcile. Errors go to `errors`; the real queue would log them and back off. */
+  /** Runs one reconcile of the cluster. Errors go to `errors`; the real queue would log them and back off. */
   async pass(): Promise<void> {
+    if (!this.isStopped) await this.#certificates?.catchUp(this.#env).catch(this.#recordError);
     if (await this.#env.hasChanged()) this.memory.recordChange(key, undefined);
     for (const user of (await this.#env.others.list(etcdUsers, {})).items) this.memory.users.record(user, 'MODIFIED');
-    try {
-      await reconcileCluster(this.#ports, key);
-    } catch (error) {
-      this.errors.push(error instanceof Error ? error : new Error(String(error)));
-    }
+    await reconcileCluster(this.#ports, key).catch(this.#recordError);
   }
+
+  readonly #recordError = (error: unknown): void => {
+    this.errors.push(error instanceof Error ? error : new Error(String(error)));
+  };
 }
 
 /**

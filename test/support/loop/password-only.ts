@@ -5,7 +5,7 @@ import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { operatorUser } from '../../../src/etcd/auth.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
 import { podKind, secretKind } from '../../../src/kube/objects.ts';
-import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import { CertificateControllerHarness, tlsSpec } from './certificates.ts';
 import { isAuthOn } from '../fakes/auth.ts';
 import { acceptsRootPassword, FakeLogins } from '../fakes/login.ts';
@@ -49,7 +49,7 @@ export class PasswordOnlyCluster {
 
   async create(changes: SpecChanges = {}): Promise<void> {
     await putPassword(this.env, 'secret');
-    const spec = exampleSpec({ size: 3, tls: clientTLS(false), auth: authSpec(), ...changes });
+    const spec = loopSpec({ size: 3, tls: clientTLS(false), auth: authSpec(), ...changes });
     await this.env.others.create(etcdClusters, { metadata: { ...at }, spec });
   }
 

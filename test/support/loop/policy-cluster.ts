@@ -1,7 +1,7 @@
 // A cluster with `spec.networkPolicy` in tests of the whole loop, and the ports that its stored policies open.
 import { labels } from '../../../src/crd/labels.ts';
 import { networkPolicyKind, podKind, type KubeObject } from '../../../src/kube/objects.ts';
-import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { CertificateControllerHarness, withCertificates } from './certificates.ts';
 import { listAll } from './lifecycle.ts';
@@ -33,7 +33,7 @@ export async function newCluster(changes: SpecChanges = policyEnabled): Promise<
   env.kubelet.nodes = 9;
   await addOperatorPod(env);
   await labelOperator(env);
-  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, ...changes }) });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, ...changes }) });
   return env;
 }
 

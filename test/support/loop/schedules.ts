@@ -5,7 +5,7 @@ import type { EtcdSnapshotSchedule, EtcdSnapshotScheduleSpec } from '../../../sr
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
 import { scheduleController } from '../../../src/controllers/schedule/controller.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
-import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec } from '../../unit/controllers/cluster/desired/example.ts';
 import { FakeKube, type OtherClient } from '../fakes/kube.ts';
 import type { WriteInterceptor } from './loop.ts';
 import { ControllerHarness } from './controller-harness.ts';
@@ -31,7 +31,7 @@ export const scheduleSpec = (changes: Partial<EtcdSnapshotScheduleSpec> = {}): E
 
 /** A cluster whose snapshots go to a bucket. */
 export const clusterWithStore = (size = 3) => ({
-  spec: exampleSpec({ size, backup: { destination: { type: 'S3', s3: { bucket: 'saved', pathStyle: false } } } }),
+  spec: loopSpec({ size, backup: { destination: { type: 'S3', s3: { bucket: 'saved', pathStyle: false } } } }),
 });
 
 /** The status of an EtcdSnapshot that has succeeded. */

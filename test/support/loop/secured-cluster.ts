@@ -4,7 +4,7 @@ import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import { podKind, secretKind, type Pod } from '../../../src/kube/objects.ts';
 import { certificateFacts } from '../../../src/pki/certificate.ts';
 import { encodeSecretData, secretFieldText } from '../../../src/pki/secret-data.ts';
-import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec } from '../../unit/controllers/cluster/desired/example.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from './certificates.ts';
 import { untilSettled, type Reconciler } from './loop-end.ts';
 import { at, TestEnv, TestOperator } from './loop.ts';
@@ -22,7 +22,7 @@ export class SecuredCluster {
   }
 
   async create(tls: NonNullable<EtcdClusterSpec['tls']> = tlsSpec('Require', 'Require')): Promise<void> {
-    await this.env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls }) });
+    await this.env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls }) });
     await this.settle();
   }
 

@@ -10,7 +10,7 @@ import { labels } from '../../../src/crd/labels.ts';
 import { snapshotController } from '../../../src/controllers/snapshot/controller.ts';
 import type { EventContent } from '../../../src/kube/events.ts';
 import { claimKind, crdKind, namespaceKind, podKind, type Pod } from '../../../src/kube/objects.ts';
-import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec } from '../../unit/controllers/cluster/desired/example.ts';
 import { agentSource } from '../builders/agents.ts';
 import { FakeKube, type OtherClient } from '../fakes/kube.ts';
 import { interceptedKube, type WriteInterceptor } from './loop.ts';
@@ -78,7 +78,7 @@ export class SnapshotTestEnv {
 
   /** With a destination, unless the test has others. */
   async createCluster(backup: EtcdClusterSpec['backup'] = { destination }): Promise<void> {
-    const spec = { ...exampleSpec({ size: 3 }), backup };
+    const spec = { ...loopSpec({ size: 3 }), backup };
     const cluster = await this.others.create(etcdClusters, { metadata: { ...at, name: 'shop' }, spec });
     const members = ['shop-a', 'shop-b', 'shop-c'];
     for (const [index, name] of members.entries()) {

@@ -6,7 +6,7 @@ import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { annotations } from '../../../src/crd/labels.ts';
 import { claimKind, podKind, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
-import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec } from '../../unit/controllers/cluster/desired/example.ts';
 import { isFeederPod } from '../fakes/feeder-pod.ts';
 import { untilSettled, reconcileUntil } from './loop-end.ts';
 import { at, TestEnv, sequentialRandom, TestOperator } from './loop.ts';
@@ -15,11 +15,11 @@ import { addOperatorPod } from './restored.ts';
 /** An example `spec.standby`, which follows a source etcd at one URL as root. */
 export const standbySpec = {
   source: 'Endpoints',
-  endpoints: { urls: ['http://etcd.old.svc:2379'], username: 'root' },
-} satisfies NonNullable<ReturnType<typeof exampleSpec>['standby']>;
+  endpoints: { urls: ['https://etcd.old.svc:2379'], username: 'root' },
+} satisfies NonNullable<ReturnType<typeof loopSpec>['standby']>;
 
 /** Overrides for the example EtcdCluster spec. */
-type Spec = Parameters<typeof exampleSpec>[0];
+type Spec = Parameters<typeof loopSpec>[0];
 
 /** Creates a test environment with a standby EtcdCluster that is not reconciled yet. */
 export async function createStandby(spec: Spec = {}): Promise<TestEnv> {
@@ -28,7 +28,7 @@ export async function createStandby(spec: Spec = {}): Promise<TestEnv> {
   await addOperatorPod(env);
   await env.others.create(etcdClusters, {
     metadata: { ...at },
-    spec: exampleSpec({ standby: standbySpec, ...spec }),
+    spec: loopSpec({ standby: standbySpec, ...spec }),
   });
   return env;
 }

@@ -4,7 +4,7 @@ import { claimKind, podKind } from '../../../src/kube/objects.ts';
 import { listAll, editSpec, isSettled, createSettled } from './lifecycle.ts';
 import { expectCompleteCluster, reconcileUntil } from './loop-end.ts';
 import { TestEnv, type TestOperator } from './loop.ts';
-import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
+import { loopSpec } from '../../unit/controllers/cluster/desired/example.ts';
 
 /** A test case of an etcd upgrade or downgrade, which may be reverted midway. */
 export interface VersionChange {
@@ -57,7 +57,7 @@ export const specVersion = async (env: TestEnv): Promise<string> => (await env.c
 /** Creates a settled test cluster at the case's old etcd version, and puts the new one in its spec. */
 export async function beginVersionChange({ size, from, to, snapshotCount }: VersionChange): Promise<TestEnv> {
   const env = new TestEnv();
-  const etcd = { ...exampleSpec().etcd, ...(snapshotCount === undefined ? {} : { snapshotCount }) };
+  const etcd = { ...loopSpec().etcd, ...(snapshotCount === undefined ? {} : { snapshotCount }) };
   await createSettled(env, { size, version: from, etcd });
   env.etcd.tick(3);
   await editSpec(env, { version: to });

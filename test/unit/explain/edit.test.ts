@@ -12,6 +12,7 @@ import { expectExample } from '../../support/documents/examples.ts';
 import { listAll, editSpec } from '../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../support/loop/loop-end.ts';
 import type { SpecChanges } from '../controllers/cluster/desired/example.ts';
+import { plainHTTP } from '../controllers/cluster/desired/example.ts';
 
 /** A settled cluster, the last observation of the operator, and the object after the edit. */
 async function edited(spec: SpecChanges, changes: object) {
@@ -69,7 +70,7 @@ describe('the forecast comes true', () => {
     ['a new memory request of the only member', { size: 1 }, { resources: { requests: { memory: '1Gi' } } }],
     [
       'a new memory request, and TLS',
-      {},
+      { tls: plainHTTP },
       { resources: { requests: { memory: '1Gi' } }, tls: tlsSpec('Allow', 'Disabled') },
     ],
     [
@@ -84,9 +85,9 @@ describe('the forecast comes true', () => {
     ['another StorageClass', {}, { storage: { storageClassName: 'faster', updatePolicy: 'Replace' } }],
     ['a VolumeAttributesClass', {}, { storage: { volumeAttributesClassName: 'gold' } }],
     ['a host alias', {}, { pod: { hostAliases: [{ ip: '192.0.2.7', hostnames: ['s3'] }] } }],
-    ['TLS', {}, { tls: tlsSpec('Require', 'Require') }],
-    ['TLS only with peers', {}, { tls: tlsSpec('Disabled', 'Require') }],
-    ['https beside http', {}, { tls: tlsSpec('Allow', 'Disabled') }],
+    ['TLS', { tls: plainHTTP }, { tls: tlsSpec('Require', 'Require') }],
+    ['TLS only with peers', { tls: plainHTTP }, { tls: tlsSpec('Disabled', 'Require') }],
+    ['https beside http', { tls: plainHTTP }, { tls: tlsSpec('Allow', 'Disabled') }],
     ['another type of the Service', {}, { service: { type: 'NodePort' } }],
     ['labels for all objects', {}, { inheritedMetadata: { labels: { team: 'shop' } } }],
   ])('%s', async (_, spec, changes) => {
@@ -97,10 +98,11 @@ describe('the forecast comes true', () => {
     const now = await scene.members();
     const restarts = (name: string) => (processes.get(name)?.length ?? 0) - 1;
     const stayed = now.filter((name) => old.includes(name));
+    const isLeader = (name: string) => Number(name === observed.cluster.status?.leader);
     expect(found && inShort(found)).toEqual({
       joined: now.filter((name) => !old.includes(name)).length,
       left: old.filter((name) => !now.includes(name)),
-      restarted: stayed.filter((name) => restarts(name) > 0),
+      restarted: stayed.filter((name) => restarts(name) > 0).sort((a, b) => isLeader(a) - isLeader(b)),
       times: Math.max(...stayed.map(restarts), 0),
     });
   });

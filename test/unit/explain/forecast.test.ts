@@ -25,12 +25,13 @@ import { addOperatorPod } from '../../support/loop/restored.ts';
 import { putPassword, putSecret } from '../../support/loop/users.ts';
 import { sampleOf, sampleOneIn } from '../../support/sampling.ts';
 import type { SpecChanges } from '../controllers/cluster/desired/example.ts';
+import { plainHTTP } from '../controllers/cluster/desired/example.ts';
 
 const mutualTLS = tlsSpec('Require', 'Require');
 const kinds: Readonly<Record<string, SpecChanges>> = {
   'mutual TLS': { tls: mutualTLS },
   'mutual TLS and authentication': { tls: mutualTLS, auth: authBeforeEdit },
-  http: {},
+  http: { tls: plainHTTP },
   'http and passwords': { tls: tlsSpec('Allow', 'Disabled', { requireCertificate: false }), auth: authBeforeEdit },
 };
 

@@ -15,12 +15,13 @@ import { TestEnv, TestOperator } from '../../support/loop/loop.ts';
 import { addOperatorPod } from '../../support/loop/restored.ts';
 import { putSecret } from '../../support/loop/users.ts';
 import type { SpecChanges } from '../controllers/cluster/desired/example.ts';
+import { plainHTTP } from '../controllers/cluster/desired/example.ts';
 
 const tls = tlsSpec('Require', 'Require');
 const web = { podSelector: { matchLabels: { app: 'web' } } };
 const clusters = {
   'mutual TLS': { tls },
-  http: {},
+  http: { tls: plainHTTP },
   authentication: { tls, auth: authBeforeEdit },
   passwords: { tls: tlsSpec('Require', 'Require', { requireCertificate: false }), auth: { enabled: true } },
   exposed: {

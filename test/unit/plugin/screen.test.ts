@@ -123,7 +123,10 @@ describe('the screen', () => {
     const cluster = await scene.env.cluster();
     const { now } = scene.env;
     const text = statusScreen(cluster, { now, width: 70 });
-    expect(text.split('\n').filter((line) => line.length > 70 && !line.includes('`'))).toEqual([]);
+    // Like a command, the line with the address and the Secret is never wrapped.
+    expect(text.split('\n').filter((line) => line.length > 70 && !line.includes('`'))).toEqual([
+      expect.stringMatching(/^ +clients: \S+, Secret \S+$/),
+    ]);
     expect(statusScreen(cluster, { now, operator: working(now), width: 0 })).toBe(await textOf(scene));
   });
 

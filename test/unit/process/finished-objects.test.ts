@@ -154,7 +154,7 @@ test('finished snapshots are not read, also not at the start', async () => {
 describe('a cluster with TLS', () => {
   async function running() {
     const env = new TestEnv();
-    await createCluster(env, { size: 3, tls: tlsSpec('Require', 'Disabled') });
+    await createCluster(env, { size: 3, tls: tlsSpec('Require', 'Require') });
     const both = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
     await untilSettled(env, both);
     await finishedOperations(env);

@@ -44,7 +44,7 @@ beforeEach(() => {
 const create = (client: Parameters<typeof tlsSpec>[2]) =>
   env.others.create(etcdClusters, {
     metadata: { ...at },
-    spec: exampleSpec({ size: 1, tls: tlsSpec('Require', 'Disabled', client) }),
+    spec: exampleSpec({ size: 1, tls: tlsSpec('Require', 'Require', client) }),
   });
 const byPerson = { issuer: { type: 'Secret', secretName: 'theirs' } } as const;
 const byCertManager = {

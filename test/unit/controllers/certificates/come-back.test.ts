@@ -13,7 +13,7 @@ test('only a new operation creates another CA', async () => {
   const certificates = new CertificateControllerHarness(env);
   await env.others.create(etcdClusters, {
     metadata: { ...at },
-    spec: exampleSpec({ tls: tlsSpec('Require', 'Disabled') }),
+    spec: exampleSpec({ tls: tlsSpec('Require', 'Require') }),
   });
   async function authority() {
     for (let pass = 0; pass < 12; pass += 1) await certificates.pass();

@@ -21,7 +21,7 @@ function sample(name: string): EtcdCluster {
   const text = readFileSync(`manifests/samples/${name}.yaml`, 'utf8').replaceAll('.default.', `.${namespace}.`);
   const { client } = parse(text).spec.tls;
   const trustedCAs = (client.trustedCAs ?? []).map((each: object) => ({ key: 'ca.crt', ...each }));
-  const tls = tlsSpec('Require', 'Disabled', { ...client, trustedCAs });
+  const tls = tlsSpec('Require', 'Require', { ...client, trustedCAs });
   return { metadata: { namespace, name }, spec: exampleSpec({ size: 3, tls }) };
 }
 

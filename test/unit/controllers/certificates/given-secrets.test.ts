@@ -16,7 +16,7 @@ const theirs = { name: 'theirs', key: 'file' };
 async function given(client: Client, file = '') {
   const env = new TestEnv();
   await putSecret(env, theirs.name, encodeSecretData({ file }));
-  const cluster = { metadata: { ...at }, spec: exampleSpec({ tls: tlsSpec('Require', 'Disabled', client) }) };
+  const cluster = { metadata: { ...at }, spec: exampleSpec({ tls: tlsSpec('Require', 'Require', client) }) };
   const nothing = { shown: {}, published: '', own: '', pods: [], request: undefined };
   return readUserProvidedTls(env.others, { cluster, now: 0, domain: 'cluster.local', ...nothing });
 }

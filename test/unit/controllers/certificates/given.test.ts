@@ -28,7 +28,7 @@ const lifetime = { startsAt: start - hour, endsAt: start + 5000 * hour };
 const service = 'shop-client.prod.svc';
 const [first, second] = await Promise.all(['first', 'second'].map((name) => issueAuthority(name, lifetime)));
 
-const byPerson = tlsSpec('Require', 'Disabled', { issuer: { type: 'Secret', secretName: 'theirs' } });
+const byPerson = tlsSpec('Require', 'Require', { issuer: { type: 'Secret', secretName: 'theirs' } });
 
 let env: TestEnv;
 let certificates: CertificateControllerHarness;
@@ -239,7 +239,7 @@ describe('a certificate in a Secret', () => {
 
 test('cert-manager gets days as hours, because it knows no days', async () => {
   const issuerRef = { name: 'company', kind: 'ClusterIssuer', group: 'cert-manager.io' };
-  const tls = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertManager', issuerRef } });
+  const tls = tlsSpec('Require', 'Require', { issuer: { type: 'CertManager', issuerRef } });
   await create({ ...tls, duration: '30d', renewBefore: '1w' });
   await untilIdle();
   const { spec } = await env.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
@@ -248,7 +248,7 @@ test('cert-manager gets days as hours, because it knows no days', async () => {
 
 test('cert-manager is asked for a certificate, and again after an edit', async () => {
   const issuerRef = { name: 'company', kind: 'ClusterIssuer', group: 'cert-manager.io' };
-  const tls = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertManager', issuerRef } });
+  const tls = tlsSpec('Require', 'Require', { issuer: { type: 'CertManager', issuerRef } });
   await create(tls);
   await untilIdle();
   const request = () => env.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
@@ -276,7 +276,7 @@ test('members with TLS between each other do not restart for a client certificat
 });
 
 describe('more CAs for clients', () => {
-  const tls = tlsSpec('Require', 'Disabled', { trustedCAs: [{ name: 'company', key: 'ca.crt' }] });
+  const tls = tlsSpec('Require', 'Require', { trustedCAs: [{ name: 'company', key: 'ca.crt' }] });
 
   test('are trusted by the members', async () => {
     await put('company', encodeSecretData({ 'ca.crt': first?.certificate ?? '' }));
@@ -306,7 +306,7 @@ describe('more CAs for clients', () => {
 });
 
 describe('a revocation list that etcd cannot read never reaches the members', () => {
-  const tls = tlsSpec('Require', 'Disabled', { revocationListSecret: { name: 'refused', key: 'ca.crl' } });
+  const tls = tlsSpec('Require', 'Require', { revocationListSecret: { name: 'refused', key: 'ca.crl' } });
 
   const authority = first?.certificate ?? '';
 
@@ -330,14 +330,14 @@ describe('a revocation list that etcd cannot read never reaches the members', ()
 });
 
 test('members always have a revocation list, and get the one of the spec in its binary form', async () => {
-  await create(tlsSpec('Require', 'Disabled'));
+  await create(tlsSpec('Require', 'Require'));
   await untilIdle();
   const empty = (await find('server-tls')).data?.['ca.crl'];
   expect(empty?.length).toBeGreaterThan(100);
   const list = await revocationListOf(first, start);
   await put('refused', encodeSecretData({ 'ca.crl': revocationListPEM(list) }));
   await editSpec(env, {
-    tls: tlsSpec('Require', 'Disabled', { revocationListSecret: { name: 'refused', key: 'ca.crl' } }),
+    tls: tlsSpec('Require', 'Require', { revocationListSecret: { name: 'refused', key: 'ca.crl' } }),
   });
   await untilIdle();
   expect((await find('server-tls')).data?.['ca.crl']).toBe(list.toString('base64'));
@@ -350,7 +350,7 @@ test('the cluster learns the length of the list that etcd reads', async () => {
   };
   const list = await issueRevocationList(await issueAuthority('list', lifetime), start, ['01']);
   await put('refused', encodeSecretData({ 'ca.crl': revocationListPEM(withMoreEntries(list, 2_999)) }));
-  await create(tlsSpec('Require', 'Disabled', { revocationListSecret: { name: 'refused', key: 'ca.crl' } }));
+  await create(tlsSpec('Require', 'Require', { revocationListSecret: { name: 'refused', key: 'ca.crl' } }));
   expect(await published()).toBe(3_000);
   await put('refused', encodeSecretData({ 'ca.crl': 'unreadable' }));
   expect(await published()).toBe(3_000);

@@ -27,7 +27,7 @@ test('the CA that issues comes first, however the CAs are sorted', async () => {
 test('bundle.crt has all CAs and fits tls.key, at each step of a replacement', async () => {
   const env = new TestEnv();
   const certificates = new CertificateControllerHarness(env);
-  const spec = exampleSpec({ size: 3, tls: tlsSpec('Require', 'Disabled') });
+  const spec = exampleSpec({ size: 3, tls: tlsSpec('Require', 'Require') });
   await env.others.create(etcdClusters, { metadata: { ...at }, spec });
   const seen: [authorities: number, key: string][] = [];
   for (const days of [0, 8 * 365 + 1, 91, 91]) {

@@ -12,7 +12,7 @@ import { exampleSpec } from '../cluster/desired/example.ts';
 async function withCertificates() {
   const env = new TestEnv();
   const certificates = new CertificateControllerHarness(env);
-  await env.others.create(etcdClusters, { metadata: at, spec: exampleSpec({ tls: tlsSpec('Require', 'Disabled') }) });
+  await env.others.create(etcdClusters, { metadata: at, spec: exampleSpec({ tls: tlsSpec('Require', 'Require') }) });
   for (let pass = 0; pass < 12; pass += 1) await certificates.pass();
   return { env, certificates };
 }

@@ -17,7 +17,7 @@ import { findLeakedSecrets } from '../../../support/leaked-secrets.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 const day = 24 * 3_600_000;
-const tls = tlsSpec('Require', 'Disabled', { extraNames: ['etcd.example.com', '2001:DB8::1'] });
+const tls = tlsSpec('Require', 'Require', { extraNames: ['etcd.example.com', '2001:DB8::1'] });
 
 let env: TestEnv;
 let certificates: CertificateControllerHarness;
@@ -41,6 +41,7 @@ const leafOf = async (name: string) =>
   certificateFacts(Buffer.from((await find(name)).data?.['tls.crt'] ?? '', 'base64').toString());
 
 test('only what the spec asks for gets certificates', async () => {
+  await editSpec(env, { tls: { peer: { mode: 'Disabled' } } });
   await untilIdle();
   const names = (await env.others.list(secretKind, at)).items.map(({ metadata }) => metadata?.name ?? '');
   expect(names.sort()).toEqual(['shop-client-ca', 'shop-client-tls', 'shop-operator-tls', 'shop-server-tls']);

@@ -17,7 +17,7 @@ let certificates: CertificateControllerHarness;
 beforeEach(async () => {
   env = new TestEnv();
   certificates = new CertificateControllerHarness(env);
-  const tls = tlsSpec('Require', 'Disabled');
+  const tls = tlsSpec('Require', 'Require');
   await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ tls, auth: withUsers('app') }) });
 });
 

@@ -16,7 +16,7 @@ await untilSettled(settled, withCertificates(new TestOperator(settled), new Cert
 
 async function start() {
   const env = new TestEnv(settled);
-  const operator = new TestOperator(env);
+  const operator = new TestOperator(env).withoutCertificateController();
   const certificates = new CertificateControllerHarness(env);
   const filter = new ClusterChangeFilter();
   filter.recordEvent(await env.cluster(), 'ADDED');

@@ -7,7 +7,7 @@ import { createLog } from '../../../../src/process/log.ts';
 import { createMetrics } from '../../../../src/process/metrics.ts';
 import { agentSource } from '../../../support/builders/agents.ts';
 import { history, historyRecording, historyJustEnabled, type HistoryTestEnv } from '../../../support/loop/history.ts';
-import { exampleSpec } from '../cluster/desired/example.ts';
+import { loopSpec } from '../cluster/desired/example.ts';
 
 let controller: ReturnType<typeof startHistoryController> | undefined;
 afterEach(() => controller?.stop());
@@ -34,7 +34,7 @@ function start({ kube }: HistoryTestEnv) {
 
 test('a cluster without the field gets no pass, and one with it has metrics until the field goes', async () => {
   const { env } = await historyJustEnabled();
-  await env.others.create(etcdClusters, { metadata: { namespace: 'a', name: 'plain' }, spec: exampleSpec() });
+  await env.others.create(etcdClusters, { metadata: { namespace: 'a', name: 'plain' }, spec: loopSpec() });
   const { event, asked, metrics } = start(env);
   await event('AgentNotStarted');
   const series = 'etcd_operator_cluster_history_interval_seconds{namespace="prod",name="shop"} 2';

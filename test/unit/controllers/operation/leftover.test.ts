@@ -76,7 +76,7 @@ test('a leftover restarts no member, also before it is refused', async () => {
 test('a leftover replaces no CA, also before it is refused', async () => {
   const env = new TestEnv();
   const certificates = new CertificateControllerHarness(env);
-  await createCluster(env, { tls: tlsSpec('Require', 'Disabled') });
+  await createCluster(env, { tls: tlsSpec('Require', 'Require') });
   async function authority() {
     for (let pass = 0; pass < 12; pass += 1) await certificates.pass();
     return (await env.others.get(secretKind, { ...at, name: 'shop-client-ca' })).data;

@@ -8,7 +8,7 @@ import type { Restore } from '../../../../src/crd/schema/restore.ts';
 import { KubeError } from '../../../../src/errors.ts';
 import { stopAtWrite } from '../../../support/loop/loop.ts';
 import { snapshotSpec } from '../../../support/loop/snapshots.ts';
-import { exampleSpec } from '../cluster/desired/example.ts';
+import { loopSpec } from '../cluster/desired/example.ts';
 import {
   at,
   clusterID,
@@ -64,7 +64,7 @@ test.each<[string, (env: ScheduleTestEnv, restore: Restore) => Promise<unknown>]
     (env, restore) =>
       env.others.create(etcdClusters, {
         metadata: { ...at, name: 'other' },
-        spec: exampleSpec({ bootstrap: { restore } }),
+        spec: loopSpec({ bootstrap: { restore } }),
       }),
   ],
 ])('a snapshot stays while %s needs its data', async (_, needs) => {

@@ -13,7 +13,7 @@ import {
   storedAnswer,
   taskOf,
 } from '../../../support/loop/snapshots.ts';
-import { exampleSpec } from '../cluster/desired/example.ts';
+import { loopSpec } from '../cluster/desired/example.ts';
 
 let env: SnapshotTestEnv;
 let operator: SnapshotControllerHarness;
@@ -93,7 +93,7 @@ test('while the store refuses, the EtcdSnapshot stays and says why, until the po
 
 test('the deletion waits for a restore that names the snapshot', async () => {
   const restored = { ...at, name: 'new' };
-  const spec = exampleSpec({ bootstrap: { restore: { source: 'Snapshot', snapshotName: at.name } } });
+  const spec = loopSpec({ bootstrap: { restore: { source: 'Snapshot', snapshotName: at.name } } });
   await env.others.create(etcdClusters, { metadata: restored, spec });
   await deleteSnapshot();
   await operator.pass();

@@ -23,7 +23,7 @@ import {
   storedAnswer,
   taskOf,
 } from '../../../support/loop/snapshots.ts';
-import { exampleSpec } from '../cluster/desired/example.ts';
+import { loopSpec } from '../cluster/desired/example.ts';
 
 let env: SnapshotTestEnv;
 let operator: SnapshotControllerHarness;
@@ -133,7 +133,7 @@ test.each<[Restore, string]>([
 ])('of many that come back, the one for %j does not wait for the others', async (restore, needed) => {
   await env.others.create(etcdClusters, {
     metadata: { ...at, name: 'new' },
-    spec: exampleSpec({ bootstrap: { restore } }),
+    spec: loopSpec({ bootstrap: { restore } }),
   });
   const its = { [labels.schedule]: 'hourly', 'velero.io/restore-name': 'all' };
   for (let index = 10; index < 30; index += 1) {
@@ -196,7 +196,7 @@ test('a cluster that waits for a restore reads a long list rarely', async () => 
   const names = await createComplete(600, { labels: { [labels.schedule]: 'hourly' } });
   const cluster = {
     metadata: at,
-    spec: exampleSpec({ bootstrap: { restore: { source: 'Schedule', scheduleName: 'hourly' } } }),
+    spec: loopSpec({ bootstrap: { restore: { source: 'Schedule', scheduleName: 'hourly' } } }),
   };
   const chosenAfter = async (ms: number) =>
     (await observeRestore(env.kube, agentSource, cluster, env.now + ms))?.location?.manifest;

@@ -5,7 +5,7 @@ import type { Destination } from '../../../../src/crd/schema/destination.ts';
 import type { EtcdSnapshotSpec } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
-import { exampleSpec } from '../cluster/desired/example.ts';
+import { loopSpec } from '../cluster/desired/example.ts';
 import { agentSource } from '../../../support/builders/agents.ts';
 import {
   at,
@@ -162,7 +162,7 @@ async function restoreOf(name: string, backup: object, by: 'operation' | 'bootst
     storage: { medium: 'Disk', size: '1Gi' },
     restore,
   };
-  const cluster = { metadata: { ...at, name }, spec: { ...exampleSpec(), backup } };
+  const cluster = { metadata: { ...at, name }, spec: { ...loopSpec(), backup } };
   const status = { observedGeneration: 1, clusterID: 'beef', restore: { operation: 'back', bootstrap } };
   const asking = by === 'operation' ? { status } : { spec: { ...cluster.spec, bootstrap: { restore } } };
   return (await observeRestore(env.kube, agentSource, { ...cluster, ...asking }, env.now)) ?? {};
@@ -225,7 +225,7 @@ describe('a stored snapshot', () => {
     const quorumLoss = { survivors: [], away: [], lost: ['a'], sinceTime: '' };
     const status = { observedGeneration: 1, clusterID: 'cafe', quorumLoss };
     const bestFor = async (name: string) => {
-      const spec = { ...exampleSpec(), backup: { ...restricted, destination: store('https://new.test', 'keys') } };
+      const spec = { ...loopSpec(), backup: { ...restricted, destination: store('https://new.test', 'keys') } };
       return (await observeRestore(env.kube, agentSource, { metadata: { ...at, name }, spec, status }, 0))?.lastResort;
     };
     expect([await bestFor('other'), await bestFor('shop')]).toMatchObject(['None', { source: 'Snapshot' }]);
@@ -233,7 +233,7 @@ describe('a stored snapshot', () => {
 });
 
 test('an attempt for one cluster does not lead the agents of a restricted one to its store', async () => {
-  const spec = { ...exampleSpec(), backup: restricted };
+  const spec = { ...loopSpec(), backup: restricted };
   await env.others.create(etcdClusters, { metadata: { ...at, name: 'vault' }, spec });
   await env.create({ destination: foreign, deletionPolicy: 'Delete' });
   expect(await destinationsTried()).toEqual([foreign]);

@@ -28,7 +28,7 @@ import { anyMember, passwordOf } from '../../../support/loop/users.ts';
 import type { SpecChanges } from '../cluster/desired/example.ts';
 
 const slowMachine = 120_000;
-const withoutStore = { size: 1, tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth, ...whenDeleted('Delete') };
+const withoutStore = { size: 1, tls: tlsSpec('Require', 'Require'), auth: delegatingAuth, ...whenDeleted('Delete') };
 const backup = { destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } } as const;
 const recovery = { backup, bootstrap: { fromBackup: { policy: 'Required' } } } as const;
 const users = [tenant, { ...at, name: 'certificate' }, { ...at, name: 'password' }];

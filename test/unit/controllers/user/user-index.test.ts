@@ -50,7 +50,7 @@ test('a change of the notes concerns only the users whose entry has changed', ()
 
 test('a change of the cluster concerns its users if it changes their answer, and never a stranger', () => {
   const concerned = watching();
-  const spec = exampleSpec({ tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth });
+  const spec = exampleSpec({ tls: tlsSpec('Require', 'Require'), auth: delegatingAuth });
   const after = (next: EtcdCluster | undefined) => concerned.onClusterChange('prod/shop', next);
   const both = ['team-a/app', 'team-b/app'];
   expect(after({ spec })).toEqual(both);

@@ -40,7 +40,18 @@ export const withChanges = (spec: EtcdClusterSpec, changes: SpecChanges): EtcdCl
   rollout: { ...spec.rollout, ...changes.rollout },
 });
 
-export const exampleSpec = (changes: SpecChanges = {}): EtcdClusterSpec => withChanges(example, changes);
+/** The spec of a cluster that controllers reconcile. It has no `tls`, so the cluster gets mutual TLS. */
+export const loopSpec = (changes: SpecChanges = {}): EtcdClusterSpec => withChanges(example, changes);
+
+/** The spec for objects and observations that are built by hand. It says http, because they have no certificates. */
+export const exampleSpec = (changes: SpecChanges = {}): EtcdClusterSpec => loopSpec({ tls: plainHTTP, ...changes });
+
+export const plainHTTP: NonNullable<EtcdClusterSpec['tls']> = {
+  client: { mode: 'Disabled', requireCertificate: true, issuer: { type: 'Operator' } },
+  peer: { mode: 'Disabled' },
+  duration: '2160h',
+  renewBefore: '720h',
+};
 
 const example: EtcdClusterSpec = {
   size: 3,
@@ -54,13 +65,6 @@ const example: EtcdClusterSpec = {
   rollout: { paused: false, onlyMember: 'Replace', snapshotBefore: 'IfDestination' },
   disruptionBudget: 'Managed',
   service: { type: 'ClusterIP' },
-  // Most tests run without the controller of certificates.
-  tls: {
-    client: { mode: 'Disabled', requireCertificate: true, issuer: { type: 'Operator' } },
-    peer: { mode: 'Disabled' },
-    duration: '2160h',
-    renewBefore: '720h',
-  },
   deletionProtection: false,
   paused: false,
 };

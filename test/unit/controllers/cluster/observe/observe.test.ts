@@ -86,7 +86,8 @@ describe('a settled look', () => {
     await env.others.patch(configMapKind, { ...at, name: ticketName(name) }, written);
     expect((await env.others.get(podKind, { ...at, name })).metadata).toMatchObject(written.metadata);
     const { reads } = (await settledOperator({ hears: true })).memory.beginObservation('prod/shop', 0);
-    expect([reads?.pods, reads?.claims, reads?.configMaps].map((objects) => objects?.length)).toEqual([3, 3, 3]);
+    // The fourth ConfigMap has the CAs.
+    expect([reads?.pods, reads?.claims, reads?.configMaps].map((objects) => objects?.length)).toEqual([3, 3, 4]);
     expect(JSON.stringify(reads)).not.toContain('managedFields');
   });
 

@@ -12,7 +12,7 @@ import { controllerOptions } from '../../../../support/loop/controller-options.t
 import { until } from '../../../../support/e2e/wait.ts';
 import { FakeEtcd } from '../../../../support/fakes/etcd.ts';
 import { FakeKube } from '../../../../support/fakes/kube.ts';
-import { exampleSpec, settings, type SpecChanges } from '../desired/example.ts';
+import { loopSpec, settings, type SpecChanges } from '../desired/example.ts';
 
 let controller: ClusterController;
 
@@ -31,7 +31,7 @@ function start(kube: FakeKube, limits: Partial<NamespaceLimits>): void {
 
 /** Creates a cluster. Resolves to the reason of its first plan. */
 async function create(kube: FakeKube, key: string, changes: SpecChanges = {}): Promise<string> {
-  await kube.asOther().create(etcdClusters, { metadata: nameOf(key), spec: exampleSpec({ paused: true, ...changes }) });
+  await kube.asOther().create(etcdClusters, { metadata: nameOf(key), spec: loopSpec({ paused: true, ...changes }) });
   return (await statusOf(kube, key)).plan?.reason ?? '';
 }
 

@@ -8,7 +8,7 @@ import { KubeError } from '../../../../../src/errors.ts';
 import type { Kube } from '../../../../../src/kube/kube.ts';
 import { configMapKind } from '../../../../../src/kube/objects.ts';
 import { Backpressure } from '../../../../../src/kube/backpressure.ts';
-import { exampleSpec, settings } from '../desired/example.ts';
+import { loopSpec, settings } from '../desired/example.ts';
 import { controllerOptions } from '../../../../support/loop/controller-options.ts';
 import { agentSource } from '../../../../support/builders/agents.ts';
 import { FakeClock, flushTasks } from '../../../../support/fakes/clock.ts';
@@ -25,7 +25,7 @@ async function fleetOf(statuses: Statuses, pressure = new Backpressure(new FakeC
     for (let n = 0; n < 20; n += 1) {
       const at = { namespace: 'prod', name: `${kind}-${String(n)}` };
       const patch = { metadata: {}, status };
-      await others.create(etcdClusters, { metadata: at, spec: exampleSpec() });
+      await others.create(etcdClusters, { metadata: at, spec: loopSpec() });
       await others.patch(etcdClusters, at, patch, 'status');
     }
   }

@@ -18,7 +18,7 @@ import { FakeClock, flushTasks } from '../../../../support/fakes/clock.ts';
 import { FakeEtcd } from '../../../../support/fakes/etcd.ts';
 import { FakeKube } from '../../../../support/fakes/kube.ts';
 import { historyJustEnabled } from '../../../../support/loop/history.ts';
-import { exampleSpec, settings } from '../desired/example.ts';
+import { loopSpec, settings } from '../desired/example.ts';
 
 const turns = async (): Promise<void> => {
   for (let turn = 0; turn < 20; turn += 1) await flushTasks();
@@ -66,7 +66,7 @@ async function replica(kube: FakeKube, answered = Promise.resolve(true)) {
 
 async function withCluster(kube: FakeKube, namespace: string, phase?: Phase): Promise<FakeKube> {
   const at = { namespace, name: 'etcd' };
-  await kube.asOther().create(etcdClusters, { metadata: at, spec: exampleSpec({ paused: true }) });
+  await kube.asOther().create(etcdClusters, { metadata: at, spec: loopSpec({ paused: true }) });
   const patch = { metadata: {}, status: { phase } };
   if (phase !== undefined) await kube.asOther().patch(etcdClusters, at, patch, 'status');
   return kube;

@@ -2,6 +2,7 @@
 // @level extended
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../../../../src/crd/labels.ts';
+import { tlsNames } from '../../../../../../src/crd/tls-names.ts';
 import {
   claimKind,
   configMapKind,
@@ -24,6 +25,10 @@ const overridesLabel = (kind: Kind<KubeObject>) =>
   mutating(kind, ({ metadata }) => Object.assign(metadata?.labels ?? {}, { team: 'b' }));
 const setsInBudget = (fields: object) =>
   mutating(disruptionBudgetKind, ({ spec }) => Object.assign(spec ?? {}, fields));
+
+/** Without the ConfigMap of the CAs, which gets inherited labels only with its next content. */
+const relabelledObjects = async ({ env }: UnderPolicy, kind: Kind<KubeObject>) =>
+  (await listAll(env, kind)).filter(({ metadata }) => metadata?.name !== tlsNames(at.name).trust);
 
 async function loseMember({ env }: UnderPolicy): Promise<string> {
   const name = (await listAll(env, podKind))[0]?.metadata?.name ?? '';
@@ -80,7 +85,7 @@ test.each([podKind, claimKind, configMapKind, serviceKind, disruptionBudgetKind]
       mutating(kind, ({ metadata }) => Object.assign(metadata?.labels ?? {}, { [labels.managedBy]: 'platform' })),
     );
     const managers = async () =>
-      new Set((await listAll(run.env, kind)).map(({ metadata }) => metadata?.labels?.[labels.managedBy]));
+      new Set((await relabelledObjects(run, kind)).map(({ metadata }) => metadata?.labels?.[labels.managedBy]));
     await editSpec(run.env, inherited);
     await run.untilSettled();
     expect(await managers()).toEqual(new Set(['platform']));
@@ -119,7 +124,7 @@ test('labels that Kubernetes refuses on one PVC reach all other objects', async 
   await editSpec(run.env, inherited);
   await run.passes(10);
   const kinds: readonly Kind<KubeObject>[] = [claimKind, podKind, configMapKind];
-  const all = (await Promise.all(kinds.map((kind) => listAll(run.env, kind)))).flat();
+  const all = (await Promise.all(kinds.map((kind) => relabelledObjects(run, kind)))).flat();
   expect(all.filter(({ metadata }) => metadata?.labels?.['team'] !== 'a')).toMatchObject([
     { kind: 'PersistentVolumeClaim', metadata: { name: first?.name } },
   ]);

@@ -20,7 +20,7 @@ import {
 import { loginSecret, PasswordOnlyCluster } from '../../../../../support/loop/password-only.ts';
 import { addOperatorPod, addSnapshot } from '../../../../../support/loop/restored.ts';
 import { anyMember, authSpec, putPassword } from '../../../../../support/loop/users.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 let all: PasswordOnlyCluster;
 let env: TestEnv;
@@ -113,7 +113,7 @@ describe('one member restarts twice', () => {
 describe('a person restarts a member', () => {
   test.each([
     ['that is the only one', { size: 1 }],
-    ['while the rollout is paused', { rollout: { ...exampleSpec().rollout, paused: true } }],
+    ['while the rollout is paused', { rollout: { ...loopSpec().rollout, paused: true } }],
   ])('%s, and the operator tries the password once a minute until then', async (_, changes) => {
     await all.createSettled(changes);
     const before = await all.podUIDs();
@@ -141,7 +141,7 @@ describe('a person restarts a member', () => {
 });
 
 test('a member in memory never restarts for the operator, and the earlier password heals', async () => {
-  await all.createSettled({ storage: { ...exampleSpec().storage, medium: 'Memory' } });
+  await all.createSettled({ storage: { ...loopSpec().storage, medium: 'Memory' } });
   const before = await all.podUIDs();
   const password = await all.password();
   await ofSecret['gets another password']();

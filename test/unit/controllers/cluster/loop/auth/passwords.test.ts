@@ -18,7 +18,7 @@ import {
   authEntriesIn,
   versionOf,
 } from '../../../../../support/loop/users.ts';
-import { exampleSpec, type SpecChanges } from '../../desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../desired/example.ts';
 
 let env: TestEnv;
 let operator: TestOperator;
@@ -52,7 +52,7 @@ const oddFirst = logins([
 ]);
 
 async function create(changes: SpecChanges): Promise<void> {
-  const spec = exampleSpec({ size: 1, ...isolatingSettings(), ...changes });
+  const spec = loopSpec({ size: 1, ...isolatingSettings(), ...changes });
   await env.others.create(etcdClusters, { metadata: { ...at }, spec });
 }
 

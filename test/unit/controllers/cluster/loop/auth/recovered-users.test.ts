@@ -35,7 +35,7 @@ const slowMachine = 120_000;
 const permissions = [{ access: 'Read' as const, prefix: '/x/' }];
 const spec = {
   size: 1,
-  tls: tlsSpec('Require', 'Disabled'),
+  tls: tlsSpec('Require', 'Require'),
   auth: { enabled: true },
   backup: { destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } },
   ...whenDeleted('Delete'),
@@ -129,7 +129,7 @@ async function usersAtFirstClient(env: TestEnv): Promise<unknown> {
   return seen;
 }
 
-const withPasswordsOnly = { tls: tlsSpec('Require', 'Disabled', { requireCertificate: false }) };
+const withPasswordsOnly = { tls: tlsSpec('Require', 'Require', { requireCertificate: false }) };
 
 test.each<[string, (env: TestEnv) => Promise<void>]>([
   ['a recovery', lostAndRecovered],

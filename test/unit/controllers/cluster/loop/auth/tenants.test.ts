@@ -29,7 +29,7 @@ import {
 } from '../../../../../support/loop/operations.ts';
 import { addOperatorPod, addSnapshot } from '../../../../../support/loop/restored.ts';
 import { isAuthEnabled } from '../../../../../support/loop/users.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 const patch = (env: TestEnv, spec: object) => env.others.patch(etcdClusters, at, { spec });
 const withoutDelegations = { auth: { delegations: null } };
@@ -43,6 +43,9 @@ async function withTenant(): Promise<{ env: TestEnv; operator: TestOperator }> {
   expect(await accountsIn(env)).toHaveLength(1);
   return { env, operator };
 }
+
+/** An operator whose certificate controller would not undo `replaceCA`. */
+const operatorOf = (env: TestEnv) => new TestOperator(env).withoutCertificateController();
 
 /** As the controller of certificates says it. */
 async function replaceCA(env: TestEnv): Promise<void> {
@@ -73,11 +76,11 @@ describe('one edit removes the delegations and authentication', () => {
     expect([await isAuthEnabled(env), await accountsIn(env)]).toEqual([true, []]);
     expect(await reasonsOf(env)).toContain('AuthenticationKept');
     await replaceCA(env);
-    await untilQuiet(env, new TestOperator(env));
-    await untilSettled(env, new TestOperator(env));
+    await untilQuiet(env, operatorOf(env));
+    await untilSettled(env, operatorOf(env));
     expect([await isAuthEnabled(env), (await env.cluster()).status?.tenants]).toEqual([true, undefined]);
     await patch(env, { auth: { enabled: false } });
-    await untilSettled(env, new TestOperator(env));
+    await untilSettled(env, operatorOf(env));
     expect([await isAuthEnabled(env), await reasonsOf(env)]).toEqual([false, []]);
   });
 
@@ -98,7 +101,7 @@ describe('one edit removes the delegations and authentication', () => {
     await untilQuiet(env, new TestOperator(env));
     expect(await reasonsOf(env)).toEqual(['TenantsHaveAllRights']);
     await replaceCA(env);
-    await untilQuiet(env, new TestOperator(env));
+    await untilQuiet(env, operatorOf(env));
     expect(await reasonsOf(env)).toEqual([]);
   });
 
@@ -147,9 +150,9 @@ describe('a restore in place', () => {
     await patch(env, withoutDelegations);
     await untilQuiet(env, operator);
     if (isReplaced) await replaceCA(env);
-    await untilQuiet(env, new TestOperator(env));
+    await untilQuiet(env, operatorOf(env));
     await askForRestore(env);
-    expect(await authOfRestore(env, new TestOperator(env))).toBe(auth);
+    expect(await authOfRestore(env, operatorOf(env))).toBe(auth);
   });
 
   test('with TurnOff is refused before any member stops, and no Pod turns anything off meanwhile', async () => {
@@ -186,8 +189,8 @@ describe('a new cluster with delegations', () => {
     const env = new TestEnv();
     await addOperatorPod(env);
     await addSnapshot(env);
-    const wanted = { size: 1, tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth };
-    const spec = { ...exampleSpec(wanted), bootstrap: { retainedClaims: 'Adopt', restore } } as const;
+    const wanted = { size: 1, tls: tlsSpec('Require', 'Require'), auth: delegatingAuth };
+    const spec = { ...loopSpec(wanted), bootstrap: { retainedClaims: 'Adopt', restore } } as const;
     await env.others.create(etcdClusters, { metadata: { ...at }, spec });
     return { env, operator: withCertificates(new TestOperator(env), new CertificateControllerHarness(env)) };
   }

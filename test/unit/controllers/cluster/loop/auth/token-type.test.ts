@@ -5,10 +5,10 @@ import { podKind } from '../../../../../../src/kube/objects.ts';
 import { createSettled, editSpec, isSettled, listAll, createCluster } from '../../../../../support/loop/lifecycle.ts';
 import { reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 const jwt = {
-  etcd: { ...exampleSpec().etcd, extraArgs: { 'auth-token': 'jwt,priv-key=/etc/jwt/key,sign-method=RS256' } },
+  etcd: { ...loopSpec().etcd, extraArgs: { 'auth-token': 'jwt,priv-key=/etc/jwt/key,sign-method=RS256' } },
   pod: {
     env: [{ name: 'GOGC', value: '50' }],
     volumes: [{ name: 'data', secret: { secretName: 'jwt' } }],
@@ -69,7 +69,7 @@ test.each([
 
 test('an only member that restarts changes its type at once', async () => {
   const env = new TestEnv();
-  await createSettled(env, { size: 1, rollout: { ...exampleSpec().rollout, onlyMember: 'Restart' } });
+  await createSettled(env, { size: 1, rollout: { ...loopSpec().rollout, onlyMember: 'Restart' } });
   await editSpec(env, jwt);
   await reconcileUntil(env, new TestOperator(env), () => isSettled(env));
   expect(await typesOf(env)).toEqual([true, true]);

@@ -21,9 +21,9 @@ import {
   authEntriesIn,
   withClientUser,
 } from '../../../../../support/loop/users.ts';
-import { exampleSpec, type SpecChanges } from '../../desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../desired/example.ts';
 
-const tls = tlsSpec('Require', 'Disabled');
+const tls = tlsSpec('Require', 'Require');
 const ofApp = entriesOfApp.map(formatAuthEntry).sort();
 const afterSwitch = ['Enabled', ...ofApp, 'User client'].sort();
 
@@ -40,7 +40,7 @@ beforeEach(() => {
 });
 
 const create = (changes: SpecChanges) =>
-  env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls, ...changes }) });
+  env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls, ...changes }) });
 
 /** A cluster that clients use, and whose spec has no users. */
 async function running(changes: SpecChanges = {}): Promise<void> {

@@ -16,6 +16,7 @@ import {
 import { FakeEtcd } from '../../../../../support/fakes/etcd.ts';
 import { FakeDisk } from '../../../../../support/fakes/raft-log.ts';
 import { createDiskCopier } from '../../../../../support/fakes/raft.ts';
+import { BackgroundCertificates } from '../../../../../support/loop/background-certificates.ts';
 import { createCluster, editSpec } from '../../../../../support/loop/lifecycle.ts';
 import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 
@@ -64,8 +65,11 @@ test('a copy of an environment goes on as the environment does, and neither of t
   const env = new TestEnv();
   env.kubelet.nodes = 3;
   await createCluster(env, { size: 3, version: '3.5.35' });
+  const certificates = new BackgroundCertificates(at, 'cluster.local');
   for (let i = 1; i < 80; i += 1) {
     await events[i]?.(env);
+    // Keys are random, so they must exist before the copy is made.
+    await certificates.catchUp(env);
     const copy = new TestEnv(env);
     await step(copy, i);
     await step(env, i);

@@ -12,10 +12,12 @@ const changedSettings = { gate: undefined, every: '4h' };
 
 /** The settings with which each member starts. */
 const settingsOf = async (env: TestEnv) =>
-  (await listAll(env, configMapKind)).map(({ data }) => ({
-    gate: data?.['ETCD_FEATURE_GATES'],
-    every: data?.['ETCD_CORRUPT_CHECK_TIME'],
-  }));
+  (await listAll(env, configMapKind))
+    .filter(({ metadata }) => metadata?.name?.endsWith('-ticket'))
+    .map(({ data }) => ({
+      gate: data?.['ETCD_FEATURE_GATES'],
+      every: data?.['ETCD_CORRUPT_CHECK_TIME'],
+    }));
 
 const away = async (env: TestEnv): Promise<number> =>
   3 - (await listAll(env, podKind)).filter(({ metadata }) => metadata?.deletionTimestamp === undefined).length;

@@ -5,7 +5,7 @@ import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { claimKind, podKind, type KubeObject } from '../../../../../../src/kube/objects.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator, stopAtWrite } from '../../../../../support/loop/loop.ts';
-import { exampleSpec, type SpecChanges } from '../../desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../desired/example.ts';
 
 const noImage = { reason: 'ErrImagePull', message: 'not found' };
 
@@ -16,7 +16,7 @@ const claimNames = async (env: TestEnv) => namesOf((await env.others.list(claimK
 async function waiting(wrong: SpecChanges): Promise<TestEnv> {
   const env = new TestEnv();
   env.kubelet.breakNew(noImage);
-  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec(wrong) });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec(wrong) });
   const operator = new TestOperator(env);
   await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.reason === 'WaitingForMembers');
   return env;

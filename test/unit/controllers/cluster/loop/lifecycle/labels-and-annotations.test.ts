@@ -82,11 +82,11 @@ test('all objects get the inherited labels and lose them again, except PVCs, and
   };
   await change(env, { inheritedMetadata: { labels: { team: 'a' }, annotations: { note: 'x' } } });
   await untilSettled(env, operator);
-  // 3 Pods, 5 Services, 3 ConfigMaps, 1 budget, and 3 PVCs.
-  expect(await labelled()).toEqual([15, 12]);
+  // 3 Pods, 5 Services, 4 ConfigMaps, 1 budget, and 3 PVCs. That of the CAs gets labels only with its next content.
+  expect(await labelled()).toEqual([16, 12]);
   await change(env, { inheritedMetadata: null });
   await untilSettled(env, operator);
-  expect(await labelled()).toEqual([15, 0]);
+  expect(await labelled()).toEqual([16, 0]);
   expect(await uids(env)).toEqual(members);
 });
 

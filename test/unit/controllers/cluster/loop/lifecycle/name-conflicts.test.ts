@@ -3,7 +3,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { disruptionBudgetKind, claimKind, serviceKind } from '../../../../../../src/kube/objects.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 import { untilSettled, reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 
@@ -36,7 +36,7 @@ describe('a cluster that is created again while the old cluster is being deleted
     for (const { metadata } of (await env.others.list(claimKind, {})).items) {
       env.others.remove(claimKind, { ...at, name: metadata?.name ?? '' });
     }
-    await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 1 }) });
+    await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 1 }) });
     await operator.pass();
     expect(await plan(env)).toMatchObject({ kind: 'Wait', reason: 'WaitingForOldCluster' });
     await env.moves();

@@ -125,7 +125,7 @@ describe('delegations', () => {
   const shared = {
     ...policyEnabled,
     size: 1,
-    tls: tlsSpec('Require', 'Disabled'),
+    tls: tlsSpec('Require', 'Require'),
     auth: { ...delegatingAuth, delegations },
   };
 

@@ -22,6 +22,8 @@ describe('a member that stays down', () => {
   ) {
     const env = new TestEnv();
     await createSettled(env, { size: 3, recovery: { replaceAfter: '1m' } });
+    // Otherwise a step back would lead to a time at which the CAs are not valid yet, and a new Pod would wait.
+    env.now += 3_600_000;
     const names = async () => ((await env.cluster()).status?.members ?? []).map(({ name }) => name);
     const { leader } = { ...(await env.cluster()).status };
     const [down = ''] = (await names()).filter((name) => name !== leader);

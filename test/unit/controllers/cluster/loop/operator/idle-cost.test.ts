@@ -14,8 +14,10 @@ import { untilSettled } from '../../../../../support/loop/loop-end.ts';
 import { at, TestEnv, interceptedEtcd, TestOperator } from '../../../../../support/loop/loop.ts';
 import { authSpec, passwordOf, putPassword } from '../../../../../support/loop/users.ts';
 import type { SpecChanges } from '../../desired/example.ts';
+import { plainHTTP } from '../../desired/example.ts';
 
-const plain = { size: 3 };
+const byDefault = { size: 3 };
+const withHTTP = { size: 3, tls: plainHTTP };
 
 const settledOnce = memoizeByObject(async (changes: SpecChanges): Promise<TestEnv> => {
   const env = new TestEnv();
@@ -38,7 +40,7 @@ class Rest {
     this.operator = new TestOperator(this.env, undefined, { hears: true, etcd: () => this.#etcd() });
   }
 
-  static async of(changes: SpecChanges = plain, pulses = 0): Promise<Rest> {
+  static async of(changes: SpecChanges = byDefault, pulses = 0): Promise<Rest> {
     const rest = new Rest(await settledOnce(changes));
     await rest.lasts(130);
     await rest.secondsUntil(async () => rest.#observedAt() === rest.env.now);
@@ -112,17 +114,26 @@ class Rest {
   }
 }
 
-const secure = { size: 3, tls: tlsSpec('Require', 'Disabled'), auth: authSpec() };
+const secure = { size: 3, tls: tlsSpec('Require', 'Require'), auth: authSpec() };
+
+/** With the observations in a minute of rest. With TLS, the operator reads the state of authentication every 30 s. */
+const transports = [
+  ['TLS', byDefault, 2],
+  ['http', withHTTP, 1],
+] as const;
 
 describe('a minute of rest', () => {
-  test('costs one observation, one call to each member every 5 s, and no request to Kubernetes', async () => {
-    const rest = await Rest.of();
-    const calls = { ...rest.env.kube.calls };
-    const asked = rest.asked.length;
-    expect(await rest.lasts(60)).toBe(1);
-    expect(rest.asked.length - asked).toBe(11 * 3 + 6);
-    expect(rest.env.kube.calls).toEqual(calls);
-  });
+  test.each(transports)(
+    'with %s costs a call to each member every 5 s, and no request to Kubernetes',
+    async (_, spec, perMinute) => {
+      const rest = await Rest.of(spec);
+      const calls = { ...rest.env.kube.calls };
+      const asked = rest.asked.length;
+      expect(await rest.lasts(60)).toBe(perMinute);
+      expect(rest.asked.length - asked).toBe((12 - perMinute) * 3 + perMinute * 6);
+      expect(rest.env.kube.calls).toEqual(calls);
+    },
+  );
 
   test('keeps the Pods packed, and has them whole for the next observation', async () => {
     const { operator, env } = await Rest.of();
@@ -141,15 +152,15 @@ describe('a minute of rest', () => {
     expect(await rest.lasts(120)).toBeLessThanOrEqual(2 * (observations + 1));
   });
 
-  test('costs no more while clients write', async () => {
-    const rest = await Rest.of();
+  test.each(transports)('with %s costs no more while clients write', async (_, spec, perMinute) => {
+    const rest = await Rest.of(spec);
     const { to } = await rest.member(0);
     let observations = 0;
     for (let n = 0; n < 12; n += 1) {
       await rest.env.etcd.write(to, `key-${String(n)}`);
       observations += await rest.lasts(5);
     }
-    expect(observations).toBe(1);
+    expect(observations).toBe(perMinute);
   });
 
   test('finds a compaction, although it changes no revision', async () => {
@@ -188,25 +199,25 @@ describe('on a replica with many clusters', () => {
 
 describe.each([0, 1, 2])('after a long rest and %d pulses', (pulses) => {
   test.each([0, 1, 2])('the status has killed member %d after 5 s', async (index) => {
-    const rest = await Rest.of(plain, pulses);
+    const rest = await Rest.of(byDefault, pulses);
     rest.env.etcd.stop((await rest.member(index)).host);
     expect(await rest.secondsUntil(() => rest.isUnhealthy(index))).toBeLessThanOrEqual(5);
   });
 
   test.each([0, 1, 2])('the status has hanging member %d within 15 s', async (index) => {
-    const rest = await Rest.of(plain, pulses);
+    const rest = await Rest.of(byDefault, pulses);
     rest.hanging.add((await rest.member(index)).host);
     expect(await rest.secondsUntil(() => rest.isUnhealthy(index))).toBeLessThanOrEqual(15);
   });
 
   test('the status has a member that is cut off from the others after 5 s', async () => {
-    const rest = await Rest.of(plain, pulses);
+    const rest = await Rest.of(byDefault, pulses);
     rest.env.etcd.cutOff((await rest.member(1)).host);
     expect(await rest.secondsUntil(() => rest.isUnhealthy(1))).toBe(5);
   });
 
   test('the status has another leader after 5 s', async () => {
-    const rest = await Rest.of(plain, pulses);
+    const rest = await Rest.of(byDefault, pulses);
     const all = await Promise.all([0, 1, 2].map((index) => rest.member(index)));
     const from = all.find(({ leader }) => leader);
     const to = all.find(({ leader }) => !leader);
@@ -215,7 +226,7 @@ describe.each([0, 1, 2])('after a long rest and %d pulses', (pulses) => {
   });
 
   test('the status has an alarm after 5 s', async () => {
-    const rest = await Rest.of(plain, pulses);
+    const rest = await Rest.of(byDefault, pulses);
     const { host, id } = await rest.member(1);
     rest.env.etcd.raiseAlarm(host, { type: 'NOSPACE', memberID: id });
     expect(await rest.secondsUntil(async () => (await rest.status())?.alarms !== undefined)).toBe(5);
@@ -257,24 +268,26 @@ test('a new password reaches etcd within 30 s', async () => {
   expect(await rest.secondsUntil(async () => (await passwordOf(rest.env, 'app')) !== before)).toBeLessThanOrEqual(30);
 });
 
-test('a rollout that rests until its window begins on time', async () => {
-  const rest = await Rest.of();
+test.each(transports)('with %s, a rollout that rests until its window begins on time', async (_, spec, perMinute) => {
+  const rest = await Rest.of(spec);
   const windows = [{ schedule: '0 1 * * *', duration: '1h' }];
   await editSpec(rest.env, { etcd: { snapshotCount: 20_000 }, maintenance: { windows } });
   await rest.lasts(35);
-  expect(await rest.lasts(120)).toBeLessThanOrEqual(4);
+  expect(await rest.lasts(120)).toBeLessThanOrEqual(4 * perMinute);
   await rest.secondsUntil(async () => (await rest.status())?.plan?.reason !== 'WaitingForWindow');
   expect(rest.env.now - Date.parse('2026-01-01T01:00:00Z')).toBeLessThan(5_000);
 });
 
-test.each<[string, Kind<KubeObject>]>([
-  ['Pod', podKind],
-  ['Service', serviceKind],
-])('a paused cluster does not rest while no watch reports its %s', async (_, kind) => {
-  const rest = await Rest.of();
+test.each<[string, string, Kind<KubeObject>, SpecChanges, number]>(
+  transports.flatMap(([name, spec, perMinute]) => [
+    [name, 'Pod', podKind, spec, perMinute],
+    [name, 'Service', serviceKind, spec, perMinute],
+  ]),
+)('with %s, a paused cluster does not rest while no watch reports its %s', async (_, __, kind, spec, perMinute) => {
+  const rest = await Rest.of(spec);
   await rest.env.others.patch(etcdClusters, at, { spec: { paused: true } });
   await rest.lasts(60);
-  expect(await rest.lasts(30)).toBeLessThanOrEqual(2);
+  expect(await rest.lasts(30)).toBeLessThanOrEqual(1 + perMinute);
   const { name } = await rest.member(0);
   await rest.env.others.patch(kind, { ...at, name }, { metadata: { labels: { 'etcdoperator.dev/cluster': null } } });
   expect(await rest.lasts(30)).toBe(6);

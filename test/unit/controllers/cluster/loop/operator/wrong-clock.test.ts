@@ -13,7 +13,7 @@ import {
   OperationControllerHarness,
 } from '../../../../../support/loop/operations.ts';
 import { SteppingClock } from '../../../../../support/loop/stepping-clock.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 test.each([3_000, 60_000])('each member defragments once, with a clock %i ms behind', async (behind) => {
   const env = new TestEnv();
@@ -29,7 +29,7 @@ test.each([3_000, 60_000])('each member defragments once, with a clock %i ms beh
 
 test('each CA changes once', async () => {
   const env = new TestEnv();
-  const spec = exampleSpec({ size: 1, tls: tlsSpec('Require', 'Require') });
+  const spec = loopSpec({ size: 1, tls: tlsSpec('Require', 'Require') });
   await env.others.create(etcdClusters, { metadata: { ...at }, spec });
   const operator = new TestOperator(env);
   const certificates = new CertificateControllerHarness(env);

@@ -18,7 +18,7 @@ import { removeObjects } from '../../../../../support/loop/quorum-lost.ts';
 import { addOperatorPod, addSnapshot, failFetching } from '../../../../../support/loop/restored.ts';
 import { sampleOf } from '../../../../../support/sampling.ts';
 import { commandsIn, lintMessages } from '../../../../../support/wording.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 const { destination } = foundSnapshot.location;
 const omitted: Restore = { source: 'Location', location: { destination, cluster: { namespace: 'prod', name: 'old' } } };
@@ -45,7 +45,7 @@ describe('a new cluster', () => {
     await addSnapshot(env, 'nights-1', { [labels.schedule]: 'nights' });
     await env.others.create(etcdClusters, {
       metadata: { ...at },
-      spec: exampleSpec({ size: 1, bootstrap: { restore } }),
+      spec: loopSpec({ size: 1, bootstrap: { restore } }),
     });
     return env;
   }

@@ -20,7 +20,7 @@ import { createOperation, OperationControllerHarness, withOperations } from '../
 import { expectRecovered, finish, lose, recover } from '../../../../../support/loop/quorum-lost.ts';
 import { addOperatorPod, addSnapshot, failFetching } from '../../../../../support/loop/restored.ts';
 import { sampleOf } from '../../../../../support/sampling.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 const list = async <T extends KubeObject>(env: TestEnv, kind: Kind<T>) =>
   (await env.others.list(kind, { namespace: at.namespace })).items;
@@ -48,7 +48,7 @@ async function withSlowRestores(env = new TestEnv()): Promise<TestEnv> {
 
 async function newCluster(spec: object = {}) {
   const env = await withSlowRestores();
-  const whole = exampleSpec({ size: 3, bootstrap: { restore: fromSnapshot }, ...spec });
+  const whole = loopSpec({ size: 3, bootstrap: { restore: fromSnapshot }, ...spec });
   await env.others.create(etcdClusters, { metadata: { ...at }, spec: whole });
   return { env, operator: new TestOperator(env) };
 }

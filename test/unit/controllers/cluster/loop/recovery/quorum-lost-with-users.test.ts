@@ -21,14 +21,14 @@ import {
   putPassword,
   authEntriesIn,
 } from '../../../../../support/loop/users.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 test('authentication stays on, and the operator still manages the users', async () => {
   const env = new TestEnv();
   env.kubelet.nodes = 4;
   await addOperatorPod(env);
   await putPassword(env, 'secret');
-  const spec = exampleSpec({ size: 3, tls: tlsSpec('Require', 'Require'), auth: authSpec() });
+  const spec = loopSpec({ size: 3, tls: tlsSpec('Require', 'Require'), auth: authSpec() });
   await env.others.create(etcdClusters, { metadata: { ...at }, spec });
   const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
   await untilSettled(env, operator);

@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import type { Restore } from '../../../../../../src/crd/schema/restore.ts';
 import { claimKind, podKind } from '../../../../../../src/kube/objects.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 import { isRestorePod, snapshotEntries } from '../../../../../support/fakes/restore.ts';
 import { foundSnapshot, fromSnapshot } from '../../../../../support/builders/from-snapshot.ts';
 import { captureInterruptions } from '../../../../../support/loop/interruptions.ts';
@@ -21,7 +21,7 @@ async function begin(restore: Restore = fromSnapshot, size = 3): Promise<TestEnv
   await addSnapshot(env);
   await env.others.create(etcdClusters, {
     metadata: { ...at },
-    spec: exampleSpec({ size, bootstrap: { restore } }),
+    spec: loopSpec({ size, bootstrap: { restore } }),
   });
   return env;
 }

@@ -8,7 +8,7 @@ import { claimKind, podKind, type Pod } from '../../../../../../src/kube/objects
 import { fromSnapshot } from '../../../../../support/builders/from-snapshot.ts';
 import { admitsAll, injectsSidecar, mutating } from '../../../../../support/fakes/admission.ts';
 import type { PodFault } from '../../../../../support/fakes/pod-faults.ts';
-import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../../support/loop/certificates.ts';
+import { tlsSpec } from '../../../../../support/loop/certificates.ts';
 import { captureInterruptions } from '../../../../../support/loop/interruptions.ts';
 import { createSettled, editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';
 import { reconcileUntil, type Reconciler } from '../../../../../support/loop/loop-end.ts';
@@ -22,6 +22,7 @@ import {
 import { addOperatorPod, addSnapshot, failFetching } from '../../../../../support/loop/restored.ts';
 import { sampleOf } from '../../../../../support/sampling.ts';
 import { commandsIn, lintMessages } from '../../../../../support/wording.ts';
+import { plainHTTP, type SpecChanges } from '../../desired/example.ts';
 
 const closedWindow = { maintenance: { windows: [{ schedule: '0 2 * * *', duration: '1h' }] } };
 const paused = { rollout: { paused: true } };
@@ -38,13 +39,18 @@ const operatorOf = (env: TestEnv) => withOperations(new TestOperator(env), new O
 const askForRestore = (env: TestEnv, restore: object = fromSnapshot) =>
   createOperation(env, 'back', { type: 'Restore', clusterID, restore: { ...fromSnapshot, ...restore } });
 
+async function settledEnv(changes: SpecChanges = {}): Promise<TestEnv> {
+  const env = new TestEnv();
+  env.kubelet.nodes = 9;
+  env.kubelet.faultOf = () => undefined;
+  await addOperatorPod(env);
+  await addSnapshot(env);
+  await createSettled(env, { size: 3, ...changes });
+  return env;
+}
+
 beforeAll(async () => {
-  settled = new TestEnv();
-  settled.kubelet.nodes = 9;
-  settled.kubelet.faultOf = () => undefined;
-  await addOperatorPod(settled);
-  await addSnapshot(settled);
-  await createSettled(settled, { size: 3 });
+  settled = await settledEnv();
   const status = await statusOf(settled);
   clusterID = status?.clusterID ?? '';
   old = (status?.members ?? []).map(({ name }) => name);
@@ -69,11 +75,15 @@ const untilRestored = (env: TestEnv, operator?: Reconciler) =>
   );
 
 /** The first stall, or else what the restore has come to. */
-async function untilStalled(env: TestEnv) {
-  await until(env, async () => {
-    const { plan, recoveries } = { ...(await statusOf(env)) };
-    return plan?.kind === 'Stalled' || recoveries?.[0]?.newClusterID !== undefined;
-  });
+async function untilStalled(env: TestEnv, operator?: Reconciler) {
+  await until(
+    env,
+    async () => {
+      const { plan, recoveries } = { ...(await statusOf(env)) };
+      return plan?.kind === 'Stalled' || recoveries?.[0]?.newClusterID !== undefined;
+    },
+    operator,
+  );
   const status = await statusOf(env);
   expect(lintMessages(status?.plan)).toEqual([]);
   return status;
@@ -159,16 +169,20 @@ describe('an edit that no member has run', () => {
     }
   }, 120_000);
 
-  test.each([{ version: '3.7.3' }, { tls: tlsSpec('Require', 'Require') }])('keeps waiting: %j', async (spec) => {
-    const env = new TestEnv(settled);
+  test.each([
+    [{ version: '3.7.3' }, {}, 'https'],
+    [{ tls: tlsSpec('Require', 'Require') }, { tls: plainHTTP }, 'http'],
+  ])('keeps waiting: %j', async (spec, first, scheme) => {
+    const env = await settledEnv(first);
     await editSpec(env, { ...spec, ...paused });
     await new TestOperator(env).pass();
-    await askForRestore(env);
-    await untilRestored(env, withCertificates(new TestOperator(env), new CertificateControllerHarness(env)));
+    const ofCluster = { clusterID: (await statusOf(env))?.clusterID ?? '' };
+    await createOperation(env, 'back', { type: 'Restore', ...ofCluster, restore: fromSnapshot });
+    await untilRestored(env, new TestOperator(env));
     expect((await statusOf(env))?.version).toBe('3.6.16');
-    expect((await listAll(env, podKind)).flatMap(({ spec }) => spec?.containers[0]?.args).join()).not.toContain(
-      'https',
-    );
+    const args = (await listAll(env, podKind)).flatMap((pod) => pod.spec?.containers[0]?.args ?? []);
+    const urls = args.filter((arg) => !arg.startsWith('--listen-metrics-urls=')).join();
+    expect(new Set(urls.match(/https?/g))).toEqual(new Set([scheme]));
   });
 
   test.each([
@@ -322,13 +336,11 @@ describe('the old members keep serving', () => {
 
   test('until an expired certificate is renewed', async () => {
     const env = new TestEnv(settled);
-    const withTLS = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
-    await editSpec(env, { tls: tlsSpec('Require', 'Require') });
-    await until(env, async () => (await statusOf(env))?.lastSettings?.includes('Require') === true, withTLS);
     env.now = Date.parse((await statusOf(env))?.certificateExpiryTime ?? '');
     await askForRestore(env);
-    expect(await untilStalled(env)).toMatchObject({ clusterID, readyMembers: 3, plan: { reason: 'WrongSecret' } });
-    await until(env, async () => (await statusOf(env))?.recoveries !== undefined, withTLS);
+    const status = await untilStalled(env, new TestOperator(env).withoutCertificateController());
+    expect(status).toMatchObject({ clusterID, readyMembers: 3, plan: { reason: 'WrongSecret' } });
+    await until(env, async () => (await statusOf(env))?.recoveries !== undefined, new TestOperator(env));
   });
 
   test('with an invalid spec, which the operation names', async () => {

@@ -21,7 +21,7 @@ import { addOperatorPod } from '../../../../../support/loop/restored.ts';
 import { scheduleSpec } from '../../../../../support/loop/schedules.ts';
 import { snapshotSpec } from '../../../../../support/loop/snapshots.ts';
 import { lintMessages } from '../../../../../support/wording.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 const byName: Restore = { source: 'Snapshot', snapshotName: 'first' };
 const bySchedule: Restore = { source: 'Schedule', scheduleName: 'nightly' };
@@ -76,7 +76,7 @@ describe('a new cluster', () => {
     await addOperatorPod(env);
     await env.others.create(etcdClusters, {
       metadata: { ...at },
-      spec: exampleSpec({ size: 1, bootstrap: { restore } }),
+      spec: loopSpec({ size: 1, bootstrap: { restore } }),
     });
     return env;
   }

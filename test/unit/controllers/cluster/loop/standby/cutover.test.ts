@@ -21,7 +21,7 @@ import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 import { withOperations, operationOf, OperationControllerHarness } from '../../../../../support/loop/operations.ts';
 import { requestSwitch, sourceRef, readyStandbyTestEnv } from '../../../../../support/loop/ready-standby.ts';
 import { sampleOf } from '../../../../../support/sampling.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 const resultOf = async (env: TestEnv, name = 'go') => (await operationOf(env, name))?.status;
 const phaseOf = async (env: TestEnv) => (await statusIn(env)).standby?.phase;
@@ -282,7 +282,7 @@ test('one of our clusters must be paused, loses its Service, and says who has ta
       apiVersion = '',
       kind = '',
       metadata,
-    } = await others.create(etcdClusters, { metadata: sourceRef, spec: exampleSpec() });
+    } = await others.create(etcdClusters, { metadata: sourceRef, spec: loopSpec() });
     const known = { metadata: {}, status: { clusterID: 'abc' } };
     await others.patch(etcdClusters, sourceRef, known, 'status');
     return { ownerReferences: [{ apiVersion, kind, name: 'old', uid: metadata?.uid ?? '' }] };

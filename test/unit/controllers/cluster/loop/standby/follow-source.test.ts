@@ -122,7 +122,7 @@ test('each feeder has a higher number, and goes on with the same members', async
 test('an edit corrects the URLs, and restarts no member', async () => {
   const { env, operator } = await followingStandby();
   const before = await memberPods(env);
-  await editSpec(env, { standby: { endpoints: { urls: ['http://other:2379'] } } });
+  await editSpec(env, { standby: { endpoints: { urls: ['https://other:2379'] } } });
   await runReconciles(env, operator, 10);
   await expectFollowing(env, 3);
   expect([await feederNames(env), await memberPods(env)]).toEqual([['shop-feeder-2'], before]);
@@ -286,5 +286,5 @@ test('a cluster without standby has no feeder, and nobody asks for one', async (
   await untilSettled(env, new TestOperator(env));
   expect(await statusIn(env)).not.toHaveProperty('standby');
   expect(await conditionsIn(env)).not.toHaveProperty('ReadyToSwitch');
-  expect(await namesIn(env, secretKind)).toEqual([]);
+  expect((await namesIn(env, secretKind)).filter((name) => !/-(ca|tls)$/.test(name))).toEqual([]);
 });

@@ -2,8 +2,6 @@
 // @level extended
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
-import type { EtcdClusterSpec } from '../../../../../../src/crd/schema/etcdcluster.ts';
-import { withoutUndefined } from '../../../../../../src/values/without-undefined.ts';
 import { editSpec } from '../../../../../support/loop/lifecycle.ts';
 import { reconcileUntil, untilSettled } from '../../../../../support/loop/loop-end.ts';
 import { at, type TestEnv } from '../../../../../support/loop/loop.ts';
@@ -11,7 +9,7 @@ import { PasswordOnlyCluster } from '../../../../../support/loop/password-only.t
 import { createSourceObjects } from '../../../../../support/loop/ready-standby.ts';
 import { addOperatorPod } from '../../../../../support/loop/restored.ts';
 import { standbySpec, statusIn } from '../../../../../support/loop/standbys.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 const readinessOf = async (env: TestEnv) =>
   (await statusIn(env)).conditions?.find(({ type }) => type === 'ReadyToSwitch');
@@ -32,13 +30,10 @@ test.each([
   env.feeders.source = { ...env.feeders.source, alsoAccepts };
   await addOperatorPod(env);
   await createSourceObjects(env);
-  const spec = exampleSpec({
+  const spec = loopSpec({
     standby: { ...standbySpec, endpoints: { urls: [url], username: 'root' }, services: ['old'] },
   });
-  await env.others.create(etcdClusters, {
-    metadata: { ...at },
-    spec: withoutUndefined<EtcdClusterSpec>({ ...spec, tls: undefined }),
-  });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec });
   await untilSettled(env, all);
   expect(await readinessOf(env)).toMatchObject({ status: 'False', reason });
   await editSpec(env, advised);

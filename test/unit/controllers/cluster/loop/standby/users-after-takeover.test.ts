@@ -14,7 +14,7 @@ import { at } from '../../../../../support/loop/loop.ts';
 import { clientTLS, PasswordOnlyCluster } from '../../../../../support/loop/password-only.ts';
 import { addOperatorPod } from '../../../../../support/loop/restored.ts';
 import { entriesOfApp, putPassword } from '../../../../../support/loop/users.ts';
-import { exampleSpec, type SpecChanges } from '../../desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../desired/example.ts';
 
 const entries = [...rootEntries, ...entriesOfApp, { kind: 'Enabled' } as const];
 const passwords = { root: btoa('of root'), app: btoa('of the app') };
@@ -38,7 +38,7 @@ test.each<[string, SpecChanges, true | undefined]>([
   await putPassword(env, 'of root', 'old');
   await env.others.create(etcdClusters, {
     metadata: { ...at },
-    spec: exampleSpec({ standby: standbySpec, ...spec }),
+    spec: loopSpec({ standby: standbySpec, ...spec }),
   });
   await untilSettled(env, all);
   const members = async () => (await all.pods()).filter(({ tls }) => tls !== undefined);

@@ -17,7 +17,7 @@ import {
 } from '../../../../../support/loop/operations.ts';
 import { addOperatorPod, addSnapshot } from '../../../../../support/loop/restored.ts';
 import { quotasOf, volumesOf } from '../../../../../support/loop/volumes-of.ts';
-import { type SpecChanges, exampleSpec } from '../../desired/example.ts';
+import { type SpecChanges, loopSpec } from '../../desired/example.ts';
 
 const GiB = 2 ** 30;
 
@@ -105,7 +105,7 @@ test('free space in the file is no reason to grow', async () => {
 
 test.each([
   { storage: { size: '16Gi', maxSize: '100Gi' }, live: 4.1, size: 19, quota: 8 },
-  { etcd: { ...exampleSpec().etcd, backendQuota: '1Gi' }, live: 0.6, size: 3, quota: 1 },
+  { etcd: { ...loopSpec().etcd, backendQuota: '1Gi' }, live: 0.6, size: 3, quota: 1 },
 ])('growth stops at a quota of $quota Gi', async ({ live, size, quota, ...spec }) => {
   const env = await begin(spec);
   await fill(env, live);

@@ -7,13 +7,13 @@ import { reconcileUntil, untilSettled } from '../../../../../support/loop/loop-e
 import { TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 import { quotasOf } from '../../../../../support/loop/volumes-of.ts';
 import { lintMessages } from '../../../../../support/wording.ts';
-import { exampleSpec, type SpecChanges } from '../../desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../desired/example.ts';
 
 const MiB = 2 ** 20;
 
 async function begin(liveMiB: number, spec: SpecChanges = {}): Promise<TestEnv> {
   const env = new TestEnv();
-  await createSettled(env, { size: 3, etcd: { ...exampleSpec().etcd, backendQuota: '32Mi' }, ...spec });
+  await createSettled(env, { size: 3, etcd: { ...loopSpec().etcd, backendQuota: '32Mi' }, ...spec });
   await fill(env, liveMiB);
   return env;
 }

@@ -18,7 +18,7 @@ import {
 import { addOperatorPod, addSnapshot } from '../../../../../support/loop/restored.ts';
 import { quotasOf, volumesOf } from '../../../../../support/loop/volumes-of.ts';
 import { lintMessages } from '../../../../../support/wording.ts';
-import { exampleSpec, type SpecChanges } from '../../desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../desired/example.ts';
 
 const GiB = 2 ** 30;
 
@@ -70,7 +70,7 @@ async function expectBlocked(env: TestEnv, before: unknown): Promise<string> {
   return plan?.action ?? '';
 }
 
-const withQuota = (backendQuota: string) => ({ etcd: { ...exampleSpec().etcd, backendQuota } });
+const withQuota = (backendQuota: string) => ({ etcd: { ...loopSpec().etcd, backendQuota } });
 
 describe('a size that fits', () => {
   test.each([1, 3])('replaces %s members, and restarts none', async (size) => {
@@ -227,7 +227,7 @@ describe('no member is replaced', () => {
 
 describe('volumes that have grown by themselves', () => {
   async function grown(size: number, whenReplaced: 'Retain' | 'Delete' = 'Delete'): Promise<TestEnv> {
-    const retention = { ...exampleSpec().storage.retention, whenReplaced };
+    const retention = { ...loopSpec().storage.retention, whenReplaced };
     const env = await begin({ size, storage: { size: '2Gi', maxSize: '16Gi', retention } });
     await fill(env, 0.35);
     await settle(env);

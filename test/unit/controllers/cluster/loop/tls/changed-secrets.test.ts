@@ -12,7 +12,7 @@ import { at } from '../../../../../support/loop/loop.ts';
 import { createOperation } from '../../../../../support/loop/operations.ts';
 import { SecuredCluster } from '../../../../../support/loop/secured-cluster.ts';
 import { commandsIn, lintMessages } from '../../../../../support/wording.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 const minute = 60_000;
 const nameOf = ({ metadata }: Secret) => ({ ...at, name: metadata?.name ?? '' });
@@ -131,7 +131,7 @@ test('no advice deletes a Secret that the spec names, and a stored issuer with a
   const cluster = new SecuredCluster();
   const tls = tlsSpec('Require', 'Require', { issuer: { type: 'Secret', secretName: 'shop-server-tls' } });
   await cluster.env.others.create(secretKind, { metadata: { ...at, name: 'shop-server-tls' }, data: {} });
-  await cluster.env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 1, tls }) });
+  await cluster.env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 1, tls }) });
   const plan = await stallOf(cluster);
   expect(plan?.message).toContain('Copy it to another name');
   expect(plan?.message).not.toContain('delete');

@@ -18,7 +18,7 @@ import {
   operationOf,
   OperationControllerHarness,
 } from '../../../../../support/loop/operations.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 const secure = tlsSpec('Require', 'Require');
 const plain = tlsSpec('Disabled', 'Disabled');
@@ -42,7 +42,7 @@ const fieldOf = ({ data }: Secret, field: string): string => Buffer.from(data?.[
 describe('a new cluster with TLS', () => {
   test('speaks only https from its first moment', async () => {
     const env = new TestEnv();
-    await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+    await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls: secure }) });
     const certificates = new CertificateControllerHarness(env);
     await untilSettled(env, withCertificates(new TestOperator(env), certificates));
     await expectCompleteCluster(env, 3);
@@ -56,8 +56,8 @@ describe('a new cluster with TLS', () => {
 
   test('waits until its certificates exist', async () => {
     const env = new TestEnv();
-    await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-    const operator = new TestOperator(env);
+    await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls: secure }) });
+    const operator = new TestOperator(env).withoutCertificateController();
     for (let n = 0; n < 5; n += 1) await operator.pass();
     expect((await env.cluster()).status?.plan?.reason).toBe('WaitingForCertificates');
     expect(await podsOf(env)).toEqual([]);
@@ -66,7 +66,7 @@ describe('a new cluster with TLS', () => {
 
 test('the CA lives as long as the PVCs', async () => {
   const env = new TestEnv();
-  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls: secure }) });
   const certificates = new CertificateControllerHarness(env);
   await untilSettled(env, withCertificates(new TestOperator(env), certificates));
   await certificates.pass();
@@ -79,7 +79,7 @@ test('the CA lives as long as the PVCs', async () => {
 
 test('certificates name what clients connect to, and belong to their CA', async () => {
   const env = new TestEnv();
-  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 1, tls: secure }) });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 1, tls: secure }) });
   await untilSettled(env, withCertificates(new TestOperator(env), new CertificateControllerHarness(env)));
   const server = new X509Certificate(fieldOf(await secretOf(env, 'server-tls'), 'tls.crt'));
   const [pod] = await podsOf(env);
@@ -98,7 +98,7 @@ test('certificates name what clients connect to, and belong to their CA', async 
 describe('a running cluster', () => {
   test.each([3, 1])('of %i goes to https and back, and its members always reach each other', async (size) => {
     const env = new TestEnv();
-    await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size }) });
+    await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size, tls: plain }) });
     const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
     await untilSettled(env, operator);
     const careful = { ...operator, pass: () => operator.pass().then(() => expectConnected(env)), isStopped: false };
@@ -118,7 +118,7 @@ describe('all Pods are lost in the middle of a change', () => {
     'after restart %i: the members find each other, and the change continues',
     async (n) => {
       const env = new TestEnv();
-      await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3 }) });
+      await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls: plain }) });
       const operator = new TestOperator(env);
       const both = withCertificates(operator, new CertificateControllerHarness(env));
       await untilSettled(env, both);
@@ -138,7 +138,7 @@ describe('all Pods are lost in the middle of a change', () => {
 
 test('a hibernated cluster wakes as it was, and follows then', async () => {
   const env = new TestEnv();
-  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3 }) });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls: plain }) });
   const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
   await untilSettled(env, operator);
   await editSpec(env, { size: 0 });
@@ -155,7 +155,7 @@ test('a hibernated cluster wakes as it was, and follows then', async () => {
 
 test('a CA that was lost is replaced, and each member always trusts the certificates of the others', async () => {
   const env = new TestEnv();
-  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls: secure }) });
   const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
   await untilSettled(env, operator);
   const before = fieldOf(await secretOf(env, 'peer-tls'), 'tls.crt');
@@ -180,7 +180,7 @@ async function expectAnnounced(env: TestEnv): Promise<void> {
 
 test('an EtcdOperation gives the cluster new CAs', async () => {
   const env = new TestEnv();
-  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls: secure }) });
   const members = new TestOperator(env);
   const certificates = new CertificateControllerHarness(env);
   const operator = withCertificates(members, certificates);
@@ -230,7 +230,7 @@ describe('somebody writes another CA into the Secret of a CA', () => {
     'the new %s issues certificates when every member trusts it, and not before',
     async (name) => {
       const env = new TestEnv();
-      await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+      await env.others.create(etcdClusters, { metadata: { ...at }, spec: loopSpec({ size: 3, tls: secure }) });
       const certificates = new CertificateControllerHarness(env);
       const operator = withCertificates(new TestOperator(env), certificates);
       await untilSettled(env, operator);

@@ -5,7 +5,7 @@ import { KubeError } from '../../../../../../src/errors.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../../../support/loop/certificates.ts';
 import { untilSettled, reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 test.each([
   ['a new cluster', true],
@@ -14,7 +14,7 @@ test.each([
   const env = new TestEnv();
   const certificates = new CertificateControllerHarness(env);
   const operator = withCertificates(new TestOperator(env), certificates);
-  const spec = exampleSpec({ size: 1, tls: tlsSpec('Disabled', 'Require') });
+  const spec = loopSpec({ size: 1, tls: tlsSpec('Disabled', 'Require') });
   await env.others.create(etcdClusters, { metadata: { ...at }, spec });
   if (!isNew) await untilSettled(env, operator);
   for (const verb of ['get', 'create', 'patch', 'delete'] as const) env.kube.forbid(verb, 'Secret');
@@ -32,7 +32,7 @@ test.each([
 test('a quota on Secrets leads to the quota, and not to roles', async () => {
   const env = new TestEnv();
   const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
-  const spec = exampleSpec({ size: 1, tls: tlsSpec('Disabled', 'Require') });
+  const spec = loopSpec({ size: 1, tls: tlsSpec('Disabled', 'Require') });
   await env.others.create(etcdClusters, { metadata: { ...at }, spec });
   env.admit = ({ kind }, object) => {
     if (kind === 'Secret') throw new KubeError('Forbidden', 'exceeded quota: few');

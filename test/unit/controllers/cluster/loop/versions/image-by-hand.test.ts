@@ -7,7 +7,7 @@ import { createSettled, editSpec, listAll } from '../../../../../support/loop/li
 import { expectCompleteCluster, reconcileUntil, untilSettled } from '../../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 import { lintMessages } from '../../../../../support/wording.ts';
-import { exampleSpec, type SpecChanges } from '../../desired/example.ts';
+import { loopSpec, type SpecChanges } from '../../desired/example.ts';
 
 /** A settled cluster, in which the first Pods have just got the image of this version. No operator has seen that. */
 async function withImages(spec: SpecChanges, version: string, count = Infinity) {
@@ -76,7 +76,7 @@ test('the same without a version in the spec', async () => {
 });
 
 test('a replacement in memory gets the version of the data, also while a full database holds versions back', async () => {
-  const etcd = { ...exampleSpec().etcd, backendQuota: '32Mi' };
+  const etcd = { ...loopSpec().etcd, backendQuota: '32Mi' };
   const { env, operator, names } = await withImages({ size: 1, version: '3.6.16', etcd, ...memory }, '3.7.5');
   env.etcd.fill(env.kubelet.addressOf(names.join()), { live: 32 * 2 ** 20, old: 0 });
   await editSpec(env, { version: '3.7.5', etcd: { backendQuota: '64Mi' } });

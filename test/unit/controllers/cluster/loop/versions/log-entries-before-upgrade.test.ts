@@ -4,11 +4,11 @@ import type { ProgressStatus } from '../../../../../../src/crd/schema/progress.t
 import { createSettled, editSpec, isSettled } from '../../../../../support/loop/lifecycle.ts';
 import { reconcileUntil } from '../../../../../support/loop/loop-end.ts';
 import { TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
-import { exampleSpec } from '../../desired/example.ts';
+import { loopSpec } from '../../desired/example.ts';
 
 test('the status counts the entries, and estimates the time left', async () => {
   const env = new TestEnv();
-  await createSettled(env, { size: 3, version: '3.6.16', etcd: { ...exampleSpec().etcd, snapshotCount: 100_000 } });
+  await createSettled(env, { size: 3, version: '3.6.16', etcd: { ...loopSpec().etcd, snapshotCount: 100_000 } });
   await editSpec(env, { version: '3.7.3' });
   const shown: ProgressStatus[] = [];
   await reconcileUntil(env, new TestOperator(env), async () => {

@@ -178,5 +178,7 @@ test('only the feeder has the Secrets of the source, and only the key that the s
     { secretName: 'shop-feeder' },
     { secretName: 'old', optional: true, items: [{ key: 'root-password', path: 'password' }] },
     { secretName: 'old-tls', optional: true },
+    { secretName: 'shop-peer-tls' },
+    { secretName: 'shop-operator-tls' },
   ]);
 });
