@@ -39,7 +39,10 @@ const tenantIn =
   (o) => {
     const grant = { uid: 'u', namespace, name: 'app', user: 'app', login: 'Certificate' } as const;
     const notes = { clusterID: 'c1', grants: [grant], uid: 'notes', owners: [] };
-    return { ...o, grants: { users: [], listed: [], found: {}, ending: [], notes } };
+    return {
+      ...withStatus({ auth: { enabled: true } })(o),
+      grants: { users: [], listed: [], found: {}, ending: [], notes },
+    };
   };
 
 const withTenant = tenantIn('team-a');
