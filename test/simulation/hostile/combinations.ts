@@ -5,7 +5,7 @@ import { seededRandom } from '../../support/sampling.ts';
 export const dimensions = {
   size: ['three', 'one', 'five'],
   medium: ['disk', 'memory'],
-  transport: ['tls', 'plain'],
+  transport: ['plain', 'tls'],
   symptom: [
     'noSymptom',
     'exits',

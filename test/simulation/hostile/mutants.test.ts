@@ -110,7 +110,7 @@ const mutants: Record<PromiseName, readonly [combination: string, Mutation]> = {
   fieldWarning: ['changesField,beforeCreation', rewords(/unhealthyPodEvictionPolicy/g, 'a field')],
   ownLabels: ['oldLabels', { skips: (write) => /^(patch|apply) ConfigMap$/.test(write) }],
   keptDomain: ['otherDomain', rewords(/svc\.cluster\.local/g, `svc.${otherDomain}`)],
-  certifiedNames: ['otherDomain', dropsPeerNames],
+  certifiedNames: ['tls,otherDomain', dropsPeerNames],
   domainWarning: ['otherDomain', rewords(/ClusterDomainDiffers/g, 'ClockSkew')],
   clockWarning: ['clocksDiffer', rewords(/ClockSkew/g, 'Other')],
   storedVersion: ['newerImages,relabeling', appliesToAllPods(newImage)],

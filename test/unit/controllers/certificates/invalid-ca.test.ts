@@ -53,7 +53,7 @@ describe.each([
 
   test('gets into no new Pod alone, since a member that trusts only it would need a restart', async () => {
     const cluster = await hibernated();
-    const operator = new TestOperator(cluster.env);
+    const operator = new TestOperator(cluster.env).withoutCertificateController();
     await operator.pass();
     await untilSettled(cluster.env, operator).catch(() => undefined);
     expect(await cluster.pods()).toEqual([]);

@@ -47,7 +47,8 @@ test('a member that runs and does not serve yet is polled after 250 ms', async (
   const { env, operator, plan } = await waitingFor('RollingOut', rollout);
   const status = env.etcd.status.bind(env.etcd);
   const { member = '' } = (await env.cluster()).status?.rollout ?? {};
-  env.etcd.status = (to) => (to.serverName.startsWith(member) ? Promise.reject(new Error('starting')) : status(to));
+  env.etcd.status = (to) =>
+    to.host === env.kubelet.addressOf(member) ? Promise.reject(new Error('starting')) : status(to);
   const isRunning = () =>
     operator.memory.observed('prod/shop')?.members.every(({ pod }) => pod?.container.state === 'running') === true;
   await reconcileUntil(env, operator, async () => isRunning() && (await plan())?.kind === 'Wait');

@@ -63,7 +63,8 @@ test('if Kubernetes refuses a Pod, the operator still writes the tickets of othe
   env.others.remove(podKind, { ...at, name: gone ?? '' });
   env.others.remove(configMapKind, { ...at, name: `${other ?? ''}-ticket` });
   await passes(env, new TestOperator(env, forbidding('create Pod')));
-  expect((await env.others.list(configMapKind, {})).items).toHaveLength(3);
+  const { items } = await env.others.list(configMapKind, {});
+  expect(items.filter(({ metadata }) => metadata?.name?.endsWith('-ticket'))).toHaveLength(3);
   expect(await degraded(env)).toBe('Forbidden');
 });
 

@@ -35,7 +35,15 @@ test('additions follow what the operator sets, and all of that is reserved', asy
   expect(volumeMounts.filter(({ mountPath }) => !new RegExp(reservedPathPattern).test(mountPath))).toEqual([
     { name: 'user-data', mountPath: '/etc/jwt' },
   ]);
-  expect(spec?.volumes?.map(({ name }) => name)).toEqual(['data', 'user-data', 'created-in-namespace']);
+  expect(spec?.volumes?.map(({ name }) => name)).toEqual([
+    'data',
+    'peer-tls',
+    'server-tls',
+    'client-tls',
+    'authorities',
+    'user-data',
+    'created-in-namespace',
+  ]);
 });
 
 test.each([

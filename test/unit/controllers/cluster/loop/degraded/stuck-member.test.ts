@@ -9,15 +9,15 @@ import { reconcileUntil, untilSettled } from '../../../../../support/loop/loop-e
 import { interceptedEtcd, TestEnv, TestOperator } from '../../../../../support/loop/loop.ts';
 
 /** The member answers Status and metrics, but no read, and its log stands. */
-function withStalledDisk({ etcd }: TestEnv, name: string): Etcd {
+function withStalledDisk({ etcd, kubelet }: TestEnv, name: string): Etcd {
   return {
     ...interceptedEtcd(
       () => etcd,
       (_, go) => go(),
     ),
-    members: (at) => (at.serverName.startsWith(name) ? Promise.reject(etcdTimeout(at.host)) : etcd.members(at)),
+    members: (at) => (at.host === kubelet.addressOf(name) ? Promise.reject(etcdTimeout(at.host)) : etcd.members(at)),
     async metrics(at) {
-      const index = at.serverName.startsWith(name) ? 1 : etcd.logOf(at.host).length;
+      const index = at.host === kubelet.addressOf(name) ? 1 : etcd.logOf(at.host).length;
       const raft = { fsyncs: index, fsyncSeconds: index / 1000, committed: index, applied: index, hasLeader: true };
       return { ...(await etcd.metrics(at)), raft };
     },

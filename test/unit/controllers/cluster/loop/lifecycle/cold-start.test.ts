@@ -44,7 +44,7 @@ test('a member that is too slow for the comparison does not keep clients from th
   const [{ name } = { name: '' }] = await membersOf(env);
   const hashKV = env.etcd.hashKV.bind(env.etcd);
   jest.spyOn(env.etcd, 'hashKV').mockImplementation(async (at, revision) => {
-    if (at.serverName.startsWith(name)) throw new EtcdError('DeadlineExceeded', 'no answer in time');
+    if (at.host === env.kubelet.addressOf(name)) throw new EtcdError('DeadlineExceeded', 'no answer in time');
     return hashKV(at, revision);
   });
   await env.deletePods();

@@ -4,9 +4,12 @@ import { standbyBootstrapRule } from '../../../../../../src/controllers/cluster/
 import { bootstrapObservations, withSource, withFeederState } from '../../../../../support/loop/standbys.ts';
 import { observed } from '../../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../../support/rule-table.ts';
+import { plainHTTP } from '../../desired/example.ts';
 
 const birth = await bootstrapObservations();
 const first = withFeederState(birth('CreatingMembers', 'CreateClaim'), { base: undefined });
+const birthWithHTTP = await bootstrapObservations({ tls: plainHTTP });
+const firstWithHTTP = withFeederState(birthWithHTTP('CreatingMembers', 'CreateClaim'), { base: undefined });
 const offered = birth('CreatingMembers', 'CreateClaim');
 const begins = { kind: 'act', reason: 'Copying', steps: ['OrderFeeder Begin'] } as const;
 const unfit = { kind: 'stalled', reason: 'SourceUnfit', holds: [] } as const;
@@ -25,8 +28,9 @@ testRuleTable(standbyBootstrapRule, {
   },
   'a newer source': { given: withSource(first, { version: '3.7.0' }), expected: unfit, mentions: ['spec.version'] },
   'a newer patch is no obstacle': { given: withSource(first, { version: '3.6.99' }), expected: begins },
-  'a source with users': {
-    given: withSource(first, { hasAuth: true }),
+  'a source with users': { given: withSource(first, { hasAuth: true }), expected: begins },
+  'a source with users, and members with http': {
+    given: withSource(firstWithHTTP, { hasAuth: true }),
     expected: unfit,
     mentions: ['spec.tls.client.mode'],
   },
