@@ -7,7 +7,7 @@ import { labels } from '../../../../../src/crd/labels.ts';
 import { claimKind, serviceKind } from '../../../../../src/kube/objects.ts';
 import { createLog } from '../../../../../src/process/log.ts';
 import { createMetrics } from '../../../../../src/process/metrics.ts';
-import { loopSpec, settings } from '../desired/example.ts';
+import { loopSpec, plainHTTP, settings } from '../desired/example.ts';
 import { agentSource } from '../../../../support/builders/agents.ts';
 import { flushTasks } from '../../../../support/fakes/clock.ts';
 import { FakeEtcd } from '../../../../support/fakes/etcd.ts';
@@ -17,8 +17,9 @@ import { interceptedKube } from '../../../../support/loop/loop.ts';
 async function crowdOf(size: number) {
   const server = new FakeKube();
   const others = server.asOther();
+  // No certificate controller runs here, so a cluster with TLS would get no Pods.
   const create = (name: string, size = 3) =>
-    others.create(etcdClusters, { metadata: { namespace: 'prod', name }, spec: loopSpec({ size }) });
+    others.create(etcdClusters, { metadata: { namespace: 'prod', name }, spec: loopSpec({ size, tls: plainHTTP }) });
   for (let n = 0; n < size; n += 1) await create(`c-${String(n)}`);
   const writes: string[] = [];
   let written = Promise.withResolvers<void>();
