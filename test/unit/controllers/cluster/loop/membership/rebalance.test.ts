@@ -75,9 +75,12 @@ test.each([
   ['the time limit of an attempt', 1],
 ])('%s does not wait for a date in the future', async (_, passes) => {
   const env = await dueCluster(2);
+  const stepMs = 45 * 24 * 3_600_000;
+  // The step back must not make the CAs invalid, because their replacement would end the attempt.
+  if (passes > 0) env.now += stepMs;
   for (let pass = 0; pass < passes; pass += 1) await new TestOperator(env).pass();
   expect((await statusOf(env))?.rebalance?.attempt !== undefined).toBe(passes > 0);
-  env.now -= 45 * 24 * 3_600_000;
+  env.now -= stepMs;
   await new TestOperator(env).pass();
   const { nextAttemptTime, attempt } = (await statusOf(env))?.rebalance ?? {};
   expect(Date.parse(nextAttemptTime ?? attempt?.startTime ?? '')).toBeLessThanOrEqual(env.now + 600_000);
