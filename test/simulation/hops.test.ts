@@ -1,7 +1,6 @@
 // Members of several versions: every mid-point of a hop up, of one down and of one that was taken back, whatever the
 // spec asks for, with one thing the matter, or where the spec asks for another at any point. No forbidden call, no
 // start that fails, quorum kept, and an end.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { sampleOneIn } from '../support/sampling.ts';
 import { versionChangeStates, faultyVersionChangeStates } from './version-states.ts';

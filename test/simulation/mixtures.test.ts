@@ -1,6 +1,5 @@
 // Clusters in which any number of voters is not well: every mixture of up to three voters, and some of those of up to
 // seven.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { sampleOneIn } from '../support/sampling.ts';
 import { mixedFaultStates, oldEtcd } from './enumerate.ts';

@@ -1,7 +1,6 @@
 // Quorum is lost for good, in every way. A person or the spec decides that the cluster continues with the data that is
 // left: whatever comes in between, no data is given up that can come back, the last copy is never deleted, and it
 // always comes to an end.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { sampleOneIn } from '../support/sampling.ts';
 import { quorumLossStates } from './enumerate.ts';

@@ -1,7 +1,6 @@
 // An EtcdOperation replaces the data of a cluster with that of a snapshot, whatever is the matter with a member, and
 // whatever comes in between: nothing half-restored ever serves, the old members serve until the new data is complete,
 // and their data is never deleted.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { runningStates } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';

@@ -1,6 +1,5 @@
 // Members go from http to https and back, and get other CAs. At every point of that, all members can reach each other,
 // and the change ends.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { sampleOneIn } from '../support/sampling.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';

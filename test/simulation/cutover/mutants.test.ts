@@ -1,5 +1,4 @@
 // Each invariant of the cutover can fail: a mutant violates it in a run in which the real code does not.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { fromHex } from '../../../src/etcd/endpoint.ts';
 import { scenarios } from './explore.ts';

@@ -1,5 +1,4 @@
 // What the real plan does about slow, stuck and partly connected members, and what it leaves alone.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import { planCluster } from '../../../src/controllers/cluster/plan.ts';

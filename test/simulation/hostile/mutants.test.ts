@@ -1,5 +1,4 @@
 // Each invariant can fail: a faulty operator violates it in a combination in which the real one does not.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { podKind, secretKind } from '../../../src/kube/objects.ts';

@@ -1,5 +1,4 @@
 // Each invariant of the year can fail: a mutant violates it in a story in which the real code does not.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { hourAt } from '../../../src/agent/history/names.ts';
 import type { EtcdSnapshot } from '../../../src/crd/schema/etcdsnapshot.ts';

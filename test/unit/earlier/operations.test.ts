@@ -1,5 +1,4 @@
 // An EtcdOperation that the previous release has begun succeeds under this version, whichever was its last write.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../src/crd/labels.ts';
 import { podKind, serviceKind } from '../../../src/kube/objects.ts';

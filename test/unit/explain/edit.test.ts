@@ -1,5 +1,4 @@
 // What is said about an edit before it is applied: the operator then does exactly that.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { dumpOf } from '../../../src/explain/dump.ts';
 import { withEdit } from '../../../src/explain/edit.ts';

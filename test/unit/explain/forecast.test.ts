@@ -1,5 +1,4 @@
 // The forecast of `plan` comes true: each edit runs in the whole loop, until nothing follows from it any more.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { fields } from '../../../src/crd/gen/fields.ts';
 import { tlsNames } from '../../../src/crd/tls-names.ts';

@@ -1,5 +1,4 @@
 // What `plan` says about clients that an edit locks out.
-// @level extended
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { dumpOf } from '../../../src/explain/dump.ts';

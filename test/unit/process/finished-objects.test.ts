@@ -1,6 +1,5 @@
 // Finished EtcdOperations and EtcdSnapshots cost no request while they rest: the running controllers against fakes,
 // with timers that the test moves.
-// @level extended
 import { mock } from 'node:test';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { startCertificateController } from '../../../src/controllers/certificates/controller.ts';

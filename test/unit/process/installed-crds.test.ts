@@ -1,5 +1,4 @@
 // The check of the installed CRDs: what it reports, when it looks again, and when it ends.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { KubeError } from '../../../src/errors.ts';

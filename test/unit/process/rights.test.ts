@@ -1,6 +1,5 @@
 // The roles of the operator allow what its code does, and nothing else. The calls come from the operator itself: a long
 // life of a cluster, watches, Events, Leases and CRDs, on the fake API server.
-// @level extended
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';

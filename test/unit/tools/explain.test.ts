@@ -1,5 +1,4 @@
 // The command, as a process of its own: what it prints, and how it refuses.
-// @level extended
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';

@@ -1,5 +1,4 @@
 // What is read out of a snapshot while it passes: real databases of each minor, and rare forms that are made by hand.
-// @level extended
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { describe, expect, test } from '@jest/globals';

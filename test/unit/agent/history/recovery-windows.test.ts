@@ -1,6 +1,5 @@
 // Whatever recorders, clocks and people have done to a store: a restore is exact or is refused, and what the status
 // offers can be restored.
-// @level extended
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { AgentError } from '../../../../src/agent/failure.ts';

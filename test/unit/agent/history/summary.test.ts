@@ -1,5 +1,4 @@
 // Summaries save requests, and do not change what a restore chooses.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { AgentError } from '../../../../src/agent/failure.ts';

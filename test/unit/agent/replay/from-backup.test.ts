@@ -1,5 +1,4 @@
 // What `bootstrap.fromBackup` and `acceptLoss` choose in a store. All times are seconds after 03:00:00.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { failureAnswer } from '../../../../src/agent/failure.ts';

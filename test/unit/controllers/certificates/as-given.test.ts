@@ -1,5 +1,4 @@
 // Secrets as people and issuers write them, from the Secret to the status.
-// @level extended
 import { beforeEach, expect, test } from '@jest/globals';
 import { certManagerCertificateKind } from '../../../../src/controllers/certificates/cert-manager.ts';
 import { createSecretPoller } from '../../../../src/controllers/certificates/secret-poller.ts';

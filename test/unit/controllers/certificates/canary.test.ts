@@ -1,5 +1,4 @@
 // One member tries a certificate before all get it.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../../src/errors.ts';
 import { podKind } from '../../../../src/kube/objects.ts';

@@ -1,5 +1,4 @@
 // A CA that has expired, or that was created while all clocks were ahead: none of its certificates works.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { annotations } from '../../../../src/crd/labels.ts';
 import { certificateFacts, parseCertificateBundle } from '../../../../src/pki/certificate.ts';

@@ -1,6 +1,5 @@
 // `tls.peer.issuer` and `tls.peer.revocationListSecret` through both controllers. After every reconcile, each member
 // must accept each other one, and none the certificate of another cluster.
-// @level extended
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';

@@ -1,5 +1,4 @@
 // The controller of certificates by itself: what it writes, what it says, and what it leaves alone.
-// @level extended
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { findTrustedCAs } from '../../../../src/controllers/cluster/observed/certificates.ts';
 import { observeCertificates } from '../../../../src/controllers/certificates/observe.ts';

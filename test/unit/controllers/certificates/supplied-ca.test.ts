@@ -1,5 +1,4 @@
 // A CA that a person writes into the Secret of the operator: RSA, P-384, an intermediate, or one that is unusable.
-// @level extended
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
 import { annotations, labels } from '../../../../src/crd/labels.ts';

@@ -1,5 +1,4 @@
 // A CheckPerformance in the whole loop against fakes. The test plays the agent.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { taskVariable } from '../../../../src/agent/protocol/task.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';

@@ -1,6 +1,5 @@
 // An EtcdOperation restarts all members. Both controllers run against fakes. An operator stops after each write, and
 // another one continues. The end is always the same: each Pod is new, the members are the same, and no write is lost.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdOperation } from '../../../../src/crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';

@@ -1,5 +1,4 @@
 // A schedule with a snapshot that was taken while a clock was ahead.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { restorableSnapshots } from '../../../../src/controllers/cluster/observed/snapshots.ts';
 import { etcdSnapshots } from '../../../../src/crd/kinds.ts';

@@ -1,5 +1,4 @@
 // Schedules over days, with fakes: each run has exactly one snapshot, also if the operator stops after any write.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdSnapshotStatus } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotScheduleSpec } from '../../../../src/crd/schema/etcdsnapshotschedule.ts';

@@ -1,5 +1,4 @@
 // When an EtcdUser gets no login: each cause has its reason, nothing is written meanwhile, and an edit heals it.
-// @level extended
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { maxUserBytes } from '../../../../src/crd/helpers/accounts.ts';
 import type { EtcdUserSpec } from '../../../../src/crd/schema/etcduser.ts';

@@ -1,5 +1,4 @@
 // EtcdUsers that are created again: by a backup tool with their cluster, or by a person in a running one.
-// @level extended
 import { beforeAll, expect, test } from '@jest/globals';
 import { etcdUsers } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';

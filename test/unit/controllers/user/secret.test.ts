@@ -1,5 +1,4 @@
 // The Secret of an EtcdUser: what is in it, whose it is, and how it follows edits and time.
-// @level extended
 import { X509Certificate } from 'node:crypto';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { passwordSeedSecretName } from '../../../../src/crd/helpers/grants.ts';

@@ -1,5 +1,4 @@
 // The running controller of clusters at the limits of a namespace.
-// @level extended
 import { afterEach, expect, test } from '@jest/globals';
 import { createNamespaceBudgets } from '../../../../../src/controllers/runtime/budgets.ts';
 import { startClusterController, type ClusterController } from '../../../../../src/controllers/cluster/controller.ts';

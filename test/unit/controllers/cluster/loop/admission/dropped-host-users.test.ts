@@ -1,5 +1,4 @@
 // An API server without the feature gate UserNamespacesSupport drops `hostUsers` from each Pod.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { podKind } from '../../../../../../src/kube/objects.ts';
 import { admitsAll, mutating } from '../../../../../support/fakes/admission.ts';

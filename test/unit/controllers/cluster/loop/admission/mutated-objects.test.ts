@@ -1,5 +1,4 @@
 // Objects that do not become what the operator writes block only what needs the differing field.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../../../../src/crd/labels.ts';
 import { tlsNames } from '../../../../../../src/crd/tls-names.ts';

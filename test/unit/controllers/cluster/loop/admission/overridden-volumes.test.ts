@@ -1,5 +1,4 @@
 // A policy gives each new PVC another StorageClass or size than the spec asks for.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { claimKind } from '../../../../../../src/kube/objects.ts';
 import { mutating } from '../../../../../support/fakes/admission.ts';

@@ -1,5 +1,4 @@
 // Admission changes or refuses the patches of running Pods.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { labels } from '../../../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../../../src/errors.ts';

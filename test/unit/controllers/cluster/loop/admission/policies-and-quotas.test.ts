@@ -1,6 +1,5 @@
 // Policies, quotas and webhooks of others: the loop against fakes, while the version or the spec changes. For another
 // version, the Pods that check new images are the only new Pods.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../../../../src/errors.ts';
 import { podKind, type Pod } from '../../../../../../src/kube/objects.ts';

@@ -1,6 +1,5 @@
 // Keys that certificates or users have protected are never open to everybody on the way to passwords alone: the whole
 // loop.
-// @level extended
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { secretKind } from '../../../../../../src/kube/objects.ts';
 import { isAuthOn } from '../../../../../support/fakes/auth.ts';

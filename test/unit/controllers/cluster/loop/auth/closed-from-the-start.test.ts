@@ -1,5 +1,4 @@
 // A cluster for passwords alone asks for certificates until authentication is on, so it is never open: the whole loop.
-// @level extended
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { podKind, secretKind } from '../../../../../../src/kube/objects.ts';
 import { editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';

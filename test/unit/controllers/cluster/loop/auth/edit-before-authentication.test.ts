@@ -1,6 +1,5 @@
 // A new cluster lets no client in before authentication is on, and a rollout waits for members that let clients in. An
 // edit in that time must not make each wait for the other: the whole loop.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { tlsSpec } from '../../../../../support/loop/certificates.ts';
 import { editSpec } from '../../../../../support/loop/lifecycle.ts';

@@ -1,5 +1,4 @@
 // The first switch to authentication waits for a decision about the user `client`, and nothing else does.
-// @level extended
 import { beforeEach, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { clientUserAdvice } from '../../../../../../src/crd/helpers/client-user.ts';

@@ -1,5 +1,4 @@
 // The passwords of EtcdUsers, and an operator that is killed anywhere: the whole loop against fakes.
-// @level extended
 import { beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { loginOverlapMs } from '../../../../../../src/crd/helpers/grants.ts';
 import { claimKind, configMapKind, podKind, secretKind } from '../../../../../../src/kube/objects.ts';

@@ -1,5 +1,4 @@
 // EtcdUsers become users of etcd, and go again: the whole loop against fakes.
-// @level extended
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import {
   maxUserBytes,

@@ -1,5 +1,4 @@
 // What the spec lists is managed, whoever created it, also after a recovery: the whole loop against fakes.
-// @level extended
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../../src/controllers/cluster/assess/auth/auth.ts';
 import { managedListRole } from '../../../../../../src/controllers/cluster/assess/auth/managed-list.ts';

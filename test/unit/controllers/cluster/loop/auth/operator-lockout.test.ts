@@ -1,6 +1,5 @@
 // The password of the operator is changed or lost, or the data has another one: the whole loop. The operator gets back
 // in, and clients without a certificate never reach a member that asks for one.
-// @level extended
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../../src/controllers/cluster/assess/auth/auth.ts';
 import { operatorUser, type AuthEntry } from '../../../../../../src/etcd/auth.ts';

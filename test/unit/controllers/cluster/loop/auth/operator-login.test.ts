@@ -1,6 +1,5 @@
 // Authentication without client certificates, through the whole loop: the operator gets a user of its own, and gives it
 // up again.
-// @level extended
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../../../../src/errors.ts';
 import { operatorUser } from '../../../../../../src/etcd/auth.ts';

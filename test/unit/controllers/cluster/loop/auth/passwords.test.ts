@@ -1,5 +1,4 @@
 // Passwords and names as people have them, through the whole loop. One that cannot be used harms no other user.
-// @level extended
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { configMapKind } from '../../../../../../src/kube/objects.ts';

@@ -1,5 +1,4 @@
 // Members restart after a user has lost read access, so that its open watches end: the whole loop against fakes.
-// @level extended
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { recorderWatchStreams } from '../../../../../../src/agent/protocol/record-task.ts';
 import { publishedHistoryKey, publishedHistoryName } from '../../../../../../src/crd/helpers/published-history.ts';

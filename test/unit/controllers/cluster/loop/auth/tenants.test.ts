@@ -1,5 +1,4 @@
 // While other namespaces have keys in a cluster, nothing turns its authentication off: the whole loop against fakes.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../../../src/crd/labels.ts';

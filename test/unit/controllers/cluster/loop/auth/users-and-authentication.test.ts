@@ -1,5 +1,4 @@
 // Users and authentication, through the whole loop. No application and no operator ever loses its access.
-// @level extended
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../../../../src/controllers/cluster/assess/auth/auth.ts';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';

@@ -1,6 +1,5 @@
 // The data of running members differs: the loop against fakes. Most voters decide, and the others are replaced. Without
 // a majority a person decides.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import {
   createOperation,

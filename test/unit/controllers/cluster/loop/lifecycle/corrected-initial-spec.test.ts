@@ -1,5 +1,4 @@
 // The spec was wrong, and the user corrects it. First members and new members then start as the corrected spec asks.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { claimKind, podKind, type KubeObject } from '../../../../../../src/kube/objects.ts';

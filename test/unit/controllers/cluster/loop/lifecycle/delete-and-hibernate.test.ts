@@ -1,7 +1,6 @@
 // A whole cluster is deleted, made again, put to sleep and woken: the loop against fakes, stopped after every single
 // write and finished by another operator that had looked before. Always the same end, and no member, Pod or claim too
 // many or too few.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { claimKind, podKind } from '../../../../../../src/kube/objects.ts';
 import {

@@ -1,7 +1,6 @@
 // The whole loop against fakes, stopped at every single write, taken over by an operator that knows nothing, by one
 // that had looked before, or shared by two that act at once: always the same end, and nothing that etcd would lose data
 // by.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { expectCompleteCluster, untilSettled } from '../../../../../support/loop/loop-end.ts';
 import { staleOperator, captureInterruptions } from '../../../../../support/loop/interruptions.ts';

@@ -1,7 +1,6 @@
 // Members leave and join: the whole loop against fakes, stopped after each write and finished by another operator.
 // The end is always the same: as many voters as wanted, no other member, Pod or PVC, and every acknowledged write on
 // every member.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { claimKind, podKind, type KubeObject, type Kind } from '../../../../../../src/kube/objects.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../../support/loop/loop-end.ts';

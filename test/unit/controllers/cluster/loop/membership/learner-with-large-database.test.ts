@@ -1,5 +1,4 @@
 // A new member copies a large database for longer than `recovery.replaceAfter`: the whole loop against fakes.
-// @level extended
 import { expect, jest, test } from '@jest/globals';
 import { EtcdError } from '../../../../../../src/errors.ts';
 import { editSpec, createSettled } from '../../../../../support/loop/lifecycle.ts';

@@ -1,5 +1,4 @@
 // The whole loop against fakes, when the cluster fares badly: nothing acknowledged is lost, and what can be mended is.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { claimKind, configMapKind, podKind } from '../../../../../../src/kube/objects.ts';

@@ -1,5 +1,4 @@
 // The life of the NetworkPolicy, and what happens when Kubernetes refuses it: the whole loop against fakes.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { startClusterController } from '../../../../../../src/controllers/cluster/controller.ts';
 import { KubeError } from '../../../../../../src/errors.ts';

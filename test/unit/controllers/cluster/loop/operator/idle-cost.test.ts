@@ -1,6 +1,5 @@
 // A cluster at rest costs one call to each member, and its status is as early as without rest: the whole loop against
 // fakes, on their clock.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { EtcdError } from '../../../../../../src/errors.ts';

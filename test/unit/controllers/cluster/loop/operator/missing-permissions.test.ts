@@ -1,6 +1,5 @@
 // Each missing permission in turn: the status has the words of the server, the operator destroys nothing, and it
 // continues by itself when the permission is granted.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../../../src/errors.ts';

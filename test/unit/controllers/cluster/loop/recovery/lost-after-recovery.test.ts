@@ -1,5 +1,4 @@
 // All data is lost after a quorum recovery, and the only EtcdSnapshot is from before it: the whole loop against fakes.
-// @level extended
 import { expect, test } from '@jest/globals';
 import type { EtcdOperationSpec } from '../../../../../../src/crd/schema/etcdoperation.ts';
 import { claimKind, podKind } from '../../../../../../src/kube/objects.ts';

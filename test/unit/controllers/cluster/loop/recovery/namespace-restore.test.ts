@@ -1,5 +1,4 @@
 // A backup tool has restored the namespace: the whole loop against fakes.
-// @level extended
 import { beforeAll, expect, test } from '@jest/globals';
 import { annotations } from '../../../../../../src/crd/labels.ts';
 import { claimKind, podKind } from '../../../../../../src/kube/objects.ts';

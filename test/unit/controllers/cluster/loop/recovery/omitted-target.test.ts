@@ -1,6 +1,5 @@
 // A restore with `location.cluster` and no target: the whole loop against fakes. What counts as a later write is in
 // test/unit/agent/restore/later-writes.test.ts.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { labels } from '../../../../../../src/crd/labels.ts';

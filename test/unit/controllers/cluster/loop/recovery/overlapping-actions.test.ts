@@ -1,5 +1,4 @@
 // A restore, a recovery or a hibernation overlaps with another action, or with lost volumes. Through the whole loop.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { replacementAnnotation } from '../../../../../../src/crd/helpers/replacement.ts';
 import { etcdClusters, etcdOperations } from '../../../../../../src/crd/kinds.ts';

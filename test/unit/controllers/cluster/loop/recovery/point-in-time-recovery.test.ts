@@ -1,6 +1,5 @@
 // Restores to a moment of a history: the whole loop against fakes. What the agents do with real data is in
 // test/contract/history/etcd-recovery-targets.contract.ts.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { taskVariable } from '../../../../../../src/agent/protocol/task.ts';
 import { publishedHistoryKey, publishedHistoryName } from '../../../../../../src/crd/helpers/published-history.ts';

@@ -1,6 +1,5 @@
 // The Pods of a new etcd cluster start while its data is restored. No etcd runs in them before its turn, and the restore
 // goes on without them if they find no room.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters, etcdOperations } from '../../../../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../../../../src/crd/labels.ts';

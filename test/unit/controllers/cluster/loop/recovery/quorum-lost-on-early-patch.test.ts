@@ -1,6 +1,5 @@
 // A cluster with an early patch of 3.4 loses its quorum: the whole loop against fakes. A later patch skips revisions
 // for it, and no image that is missing keeps the cluster down.
-// @level extended
 import { expect, test } from '@jest/globals';
 import type { EtcdClusterStatus } from '../../../../../../src/crd/schema/etcdcluster.ts';
 import { KubeError } from '../../../../../../src/errors.ts';

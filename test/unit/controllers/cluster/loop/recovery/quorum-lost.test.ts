@@ -1,7 +1,6 @@
 // So many volumes are lost that the others are no quorum: the whole loop against fakes. The cluster continues with all
 // that is left, and the old PVCs stay. Members that can come back are given up only by a person. Whatever interrupts
 // the operator, it ends there.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { annotations, labels } from '../../../../../../src/crd/labels.ts';
 import { claimKind, podKind } from '../../../../../../src/kube/objects.ts';

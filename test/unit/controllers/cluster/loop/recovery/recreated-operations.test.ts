@@ -1,5 +1,4 @@
 // An object is deleted, and applied again under the same name with another spec: the whole loop against fakes.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdClusterStatus } from '../../../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../../../../src/crd/schema/etcdoperation.ts';

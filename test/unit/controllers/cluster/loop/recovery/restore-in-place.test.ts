@@ -1,7 +1,6 @@
 // An EtcdOperation replaces the data of a cluster with that of a snapshot: the whole loop against fakes. The old
 // members serve until the new data is complete, and no old member serves beside the new ones. Whatever interrupts the
 // operator, it ends there.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { etcdClusters, etcdOperations } from '../../../../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../../../../src/crd/labels.ts';

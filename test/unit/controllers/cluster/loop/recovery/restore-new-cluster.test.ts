@@ -1,6 +1,5 @@
 // A new cluster starts with a snapshot: the whole loop against fakes. Whatever interrupts the operator, the cluster has
 // the data of the snapshot.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import type { Restore } from '../../../../../../src/crd/schema/restore.ts';

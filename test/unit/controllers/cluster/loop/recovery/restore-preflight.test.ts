@@ -1,6 +1,5 @@
 // A restore in place stops serving members only after the container runtime has run the new etcd containers, unless
 // that check cannot run.
-// @level extended
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { etcdOperations } from '../../../../../../src/crd/kinds.ts';
 import { labels } from '../../../../../../src/crd/labels.ts';

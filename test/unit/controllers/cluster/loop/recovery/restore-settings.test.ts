@@ -1,6 +1,5 @@
 // A restore in place stops serving members only for new ones that can start, and gives them the settings that are known
 // to work. If the first one fails all the same, the status says so, and an edit corrects it.
-// @level extended
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { annotations, labels } from '../../../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../../../src/errors.ts';

@@ -1,6 +1,5 @@
 // A further volume is lost during a quorum recovery: the whole loop against fakes. The operator repeats the copy or
 // abandons the recovery, and never ends the last copy of the data.
-// @level extended
 import { expect, test } from '@jest/globals';
 import type { EtcdClusterStatus } from '../../../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../../../../src/crd/schema/etcdoperation.ts';

@@ -1,5 +1,4 @@
 // The kubelet rejects each Pod of a member, or soon evicts it: the status says so, and a correction arrives.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { podKind, type Pod } from '../../../../../../src/kube/objects.ts';
 import { createCluster, editSpec, listAll } from '../../../../../support/loop/lifecycle.ts';

@@ -1,6 +1,5 @@
 // Changed `resources` reach running Pods: the loop against fakes. Where that is impossible, members restart, and the
 // status says why.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import type { Resources } from '../../../../../../src/controllers/cluster/desired/amounts.ts';
 import { annotations } from '../../../../../../src/crd/labels.ts';

@@ -1,6 +1,5 @@
 // A change that members cannot start with, and then the user sets the spec back: the whole loop against fakes. Nobody
 // has to do more than that.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { podKind, type Pod } from '../../../../../../src/kube/objects.ts';
 import { listAll, editSpec, createSettled } from '../../../../../support/loop/lifecycle.ts';

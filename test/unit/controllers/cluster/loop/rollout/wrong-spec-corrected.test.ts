@@ -1,6 +1,5 @@
 // A wrong spec, in each way that it can show: the rollout stalls with the advice to revert, and the revert arrives
 // outside a maintenance window. No write is lost.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { claimKind, podKind } from '../../../../../../src/kube/objects.ts';
 import { injectsSidecar } from '../../../../../support/fakes/admission.ts';

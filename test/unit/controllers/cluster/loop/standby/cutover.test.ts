@@ -1,5 +1,4 @@
 // The EtcdOperation Switch: the whole loop against fakes, with an operator that is stopped at any write.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters, etcdOperations } from '../../../../../../src/crd/kinds.ts';
 import { annotations, inQuorumGate, labels } from '../../../../../../src/crd/labels.ts';

@@ -1,5 +1,4 @@
 // Members lose their data during a switch: the whole loop against fakes.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { switchFinalizer } from '../../../../../../src/crd/labels.ts';

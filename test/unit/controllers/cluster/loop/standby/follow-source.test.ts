@@ -1,5 +1,4 @@
 // A cluster that is the copy of another etcd: the whole loop against fakes.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { annotations, inQuorumGate, labels } from '../../../../../../src/crd/labels.ts';

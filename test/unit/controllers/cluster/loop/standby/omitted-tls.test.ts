@@ -1,5 +1,4 @@
 // A standby without `spec.tls` takes the default, and the advice of ReadyToSwitch lets the source's clients in.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { editSpec } from '../../../../../support/loop/lifecycle.ts';

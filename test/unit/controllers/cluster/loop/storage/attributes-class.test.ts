@@ -1,5 +1,4 @@
 // `storage.volumeAttributesClassName` reaches new and existing PVCs. A class that cannot be had holds up nothing else.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { claimKind, podKind } from '../../../../../../src/kube/objects.ts';
 import { admitsAll, mutating, refusing } from '../../../../../support/fakes/admission.ts';

@@ -1,5 +1,4 @@
 // `storage.maxSize`: the whole loop against fakes.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { quotaForVolume } from '../../../../../../src/etcd/arguments.ts';

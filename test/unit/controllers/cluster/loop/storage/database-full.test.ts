@@ -1,7 +1,6 @@
 // Databases that reach their quota: the loop against fakes. The operator stops after each write, and another one
 // continues. The end is always the same: etcd accepts writes again, no leader was defragmented, and never two members
 // at once.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { taskVariable } from '../../../../../../src/agent/protocol/task.ts';
 import { labels, snapshotAppName } from '../../../../../../src/crd/labels.ts';

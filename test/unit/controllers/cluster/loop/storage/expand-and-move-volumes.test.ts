@@ -1,7 +1,6 @@
 // Volumes that grow, and members that move to new volumes: the loop against fakes. After each write the operator stops,
 // and another one continues with an older observation. The end is always the same. No quota is larger than its volume
 // allows, and no write is lost.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { storageClassKind } from '../../../../../../src/kube/objects.ts';
 import { quotaForVolume } from '../../../../../../src/etcd/arguments.ts';

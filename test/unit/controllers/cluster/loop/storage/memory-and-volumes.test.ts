@@ -1,7 +1,6 @@
 // Members that move from volumes into memory and back: the loop against fakes. After each write the operator stops and
 // another one continues, or a Pod or a volume is lost. The end is always the same. No member starts on another medium
 // than its data, and no write is lost.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { claimKind, podKind, type Kind, type KubeObject, type Pod } from '../../../../../../src/kube/objects.ts';
 import { listAll, editSpec, isSettled, createSettled, uidsOf } from '../../../../../support/loop/lifecycle.ts';

@@ -1,5 +1,4 @@
 // Changes that cause or cure the alarm NOSPACE: the whole loop against fakes.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { podKind } from '../../../../../../src/kube/objects.ts';
 import { createSettled, editSpec, listAll, uidsOf } from '../../../../../support/loop/lifecycle.ts';

@@ -1,5 +1,4 @@
 // A lower `storage.size`: the whole loop against fakes.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';
 import { quotaForVolume } from '../../../../../../src/etcd/arguments.ts';

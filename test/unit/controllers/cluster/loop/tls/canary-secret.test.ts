@@ -1,5 +1,4 @@
 // Pods whose volume `server-tls` lacks the Secret of the certificate canary, through the whole loop.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { annotations } from '../../../../../../src/crd/labels.ts';
 import { podKind, type Pod } from '../../../../../../src/kube/objects.ts';

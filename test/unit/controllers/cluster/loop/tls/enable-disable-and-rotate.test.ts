@@ -1,5 +1,4 @@
 // Clusters with TLS, through the whole loop. After every pass, each member must be able to reach the others.
-// @level extended
 import { X509Certificate } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
 import { annotations } from '../../../../../../src/crd/labels.ts';

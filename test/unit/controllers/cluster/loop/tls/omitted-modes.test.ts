@@ -1,5 +1,4 @@
 // What a spec without TLS modes gives, through the whole loop.
-// @level extended
 import { describe, expect, test } from '@jest/globals';
 import { withDefaults } from '../../../../../../src/crd/defaults.ts';
 import { etcdClusters } from '../../../../../../src/crd/kinds.ts';

@@ -1,6 +1,5 @@
 // Upgrades and downgrades: the loop against fakes. After each write the operator stops, and another one continues with
 // an older observation. The end is always the same. No member starts on data that it cannot read, and no write is lost.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { editSpec, identityOf } from '../../../../../support/loop/lifecycle.ts';
 import { expectAnotherFinishes } from '../../../../../support/loop/interruptions.ts';

@@ -1,6 +1,5 @@
 // Failures at every point of every upgrade and downgrade: a Pod is lost, or a volume too, or the spec changes again.
 // New Pods have the version that the PVC notes. No member starts on data that it cannot read, and the upgrade ends.
-// @level extended
 import { expect, test } from '@jest/globals';
 import { claimKind, podKind, type Kind, type KubeObject } from '../../../../../../src/kube/objects.ts';
 import { listAll, editSpec } from '../../../../../support/loop/lifecycle.ts';
