@@ -25,8 +25,8 @@ export const unitTests: readonly UnitTest[] = globSync('test/{unit,simulation}/*
 
 /** The most seconds of a file that each check runs. */
 const quickSeconds = 1;
-/** The seconds that a check spends on slower files. */
-const slowFilesSeconds = 20;
+/** A check adds slower files until they have this many seconds. So the longest file gets its turn too. */
+const slowFilesSeconds = 10;
 
 /** The tables of the rules and the regression cases run in each check, however long they take. */
 const alwaysRuns = (file: string): boolean => file.includes('/rules/') || file.endsWith('/regressions.test.ts');
@@ -38,7 +38,7 @@ export function filesOfCheck(files: readonly string[], times = knownTimes, seed 
   const leftOut = new Set<string>();
   let secondsLeft = slowFilesSeconds;
   for (const file of slow.toSorted((a, b) => hashOf(seed + a) - hashOf(seed + b))) {
-    if (secondsOf(file) > secondsLeft) leftOut.add(file);
+    if (secondsLeft <= 0) leftOut.add(file);
     else secondsLeft -= secondsOf(file);
   }
   return files.filter((file) => !leftOut.has(file));
