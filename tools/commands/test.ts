@@ -121,13 +121,13 @@ function stepsOf(
 }
 
 /** The step holds a slot as a scenario does, so scenarios start beside it only while it leaves the CPUs idle. */
-const withSlot = (step: Step, acquireSlot: AcquireSlot): Step => ({
-  ...step,
-  async run() {
+function withSlot(step: Step, acquireSlot: AcquireSlot): Step {
+  const run = async () => {
     using _ = await acquireSlot();
     return await step.run();
-  },
-});
+  };
+  return { ...step, run };
+}
 
 /**
  * The contract tests: one version of Kubernetes after another, beside the files that need none. Those mostly wait for

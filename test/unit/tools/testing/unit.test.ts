@@ -14,10 +14,11 @@ test.each([
 const timesOf = (files: readonly string[], seconds: number) =>
   Object.fromEntries(files.map((file) => [`sample:${file}`, seconds]));
 
-test('the check takes quick files, new ones, the tables of rules and the regression cases', () => {
-  const slow = ['test/rules/a.test.ts', 'test/regressions.test.ts', 'test/slow.test.ts'];
+test('the check takes quick files, new ones, the tables of rules, the regression cases, and a slow file', () => {
+  const slow = ['test/rules/a.test.ts', 'test/regressions.test.ts', 'slow', 'slow too'];
   const times = { ...timesOf(slow, 100), ...timesOf(['quick'], 0.1) };
-  expect(filesOfCheck(['quick', 'new', ...slow], times)).toEqual(['quick', 'new', ...slow.slice(0, 2)]);
+  const taken = filesOfCheck(['quick', 'new', ...slow], times);
+  expect(taken).toEqual(['quick', 'new', ...slow.slice(0, 2), expect.stringMatching(/^slow/)]);
 });
 
 test('each seed adds a few slow files, always the same, and many seeds reach all', () => {
