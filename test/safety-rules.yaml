@@ -6,6 +6,7 @@ test/simulation/hostile/regressions.test.ts:
   - a refused act hides no stall of a later rule
   - a cluster whose learners fail one after another is Degraded
   - no member is replaced for a spec with which a voter fails, and none serves
+  - a voter without clients is replaced for the spec before one that serves
 test/unit/controllers/agent-pod/settings.test.ts:
   - no Service sends clients to a Pod beside the members
   - a restore binds its volume only where the member can run

@@ -36,6 +36,8 @@ const regressions = [
   'memory,exits,oneMember,resize,changesVariable,atCorrection',
   // The replacement that a restore stops with the only member is not the first member of the restore.
   'one,exits,restore',
+  // After a second edit, the failing canary in memory is replaced before a voter that serves.
+  'memory,containerUnready,databaseFull,windowCloses,changesVariable,atCorrection,unreadyEndpoints,oldPods',
 ];
 
 test.each(regressions)('%s', async (name) => {

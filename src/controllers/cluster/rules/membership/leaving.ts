@@ -204,7 +204,12 @@ const nextToReplaceForSpec = memoizeByObject((o: Observed): ObservedMember | und
   const behind = o.members.filter(
     (each) => isVoter(each) && (storageReplacementReason(o, each) !== undefined || isToReplace(each)),
   );
-  return behind.find((each) => needsCorrection(o, each)) ?? firstPreferringFollowers(o, behind);
+  // Otherwise a failing canary would stay after a second edit, and a member that serves would make room for the next one.
+  const withoutClients = behind.filter((each) => diagnose(o, each).clients.state !== 'routed');
+  return (
+    behind.find((each) => needsCorrection(o, each)) ??
+    firstPreferringFollowers(o, withoutClients.length > 0 ? withoutClients : behind)
+  );
 });
 
 /**
