@@ -14,6 +14,8 @@ registerHooks({
   },
 });
 
+let hasTimedFile = false;
+
 /**
  * Appends the seconds of the file that is being loaded to the file TEST_TIMES. Jest's own figure leaves out the loading,
  * and grows with the load of the machine.
@@ -22,7 +24,10 @@ function timeFile() {
   const output = process.env['TEST_TIMES'];
   if (output === undefined) return;
   const { testPath } = globalThis.expect.getState();
-  const since = now();
+  let since = now();
+  // The first file also loads the modules that the others share.
+  if (!hasTimedFile) globalThis.beforeAll(() => void (since = now()));
+  hasTimedFile = true;
   globalThis.afterAll(() => appendFileSync(output, `${JSON.stringify([testPath, (now() - since) / 1000])}\n`));
 }
 

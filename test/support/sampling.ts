@@ -17,6 +17,7 @@ export const hashOf = (text: string): number => hash('sha256', text, 'buffer').r
 
 /** How many cases the slow tests run, from the environment variable WORLDS: `few`, `many` or `all`. */
 const sampleMode = process.env['WORLDS'] ?? 'few';
+if (!['few', 'many', 'all'].includes(sampleMode)) throw new Error(`WORLDS is few, many or all, not "${sampleMode}"`);
 /** Whether the slow tests run every case instead of a sample (WORLDS=all). */
 export const runsAllCases = sampleMode === 'all';
 

@@ -18,13 +18,13 @@ if (unknownArgs.length > 0) {
 /** Slow tests have snapshots and golden files too, so a rewrite runs them. */
 const write = args.includes('--write');
 const files = unitTests.map(({ file }) => file);
+const chosen = write ? files : filesOfCheck(files);
 const [generated, ...others] = staticSteps(write);
-const steps = write
-  ? [generated, ...others, unitSteps(files, write)]
-  : [[...unitSteps(filesOfCheck(files)), ...others, generated]];
+const steps = write ? [generated, ...others, unitSteps(chosen, write)] : [[...unitSteps(chosen), ...others, generated]];
 /** The numbers of passed and failed checks over all steps of `npm run check`. */
 const total = await runSteps(steps, (line) => console.log(line));
 recordTimes(total.times);
+if (!write) console.log(`left out ${files.length - chosen.length} slow files, which npm test -- --core runs`);
 if (total.rerun.length > 0) console.log(`To repeat only the failures:\n${rerunCommand({}, total.rerun)}`);
 console.log(formatSummary(total));
 process.exitCode = total.failed === 0 ? 0 : 1;

@@ -5,7 +5,7 @@ import type { Step, StepResult } from './stage.ts';
 import { unitTests } from './unit.ts';
 
 /** The advice that is printed when the formatting is wrong. */
-const rewriteHint = 'To rewrite what can be: npm run check -- --write';
+const rewriteHint = 'To rewrite it: npx oxfmt --write';
 
 /** The steps of `npm run check` that run no tests. With `write`, they rewrite bad formatting and outdated files. */
 export function staticSteps(write = false): readonly [generated: Step, ...others: Step[]] {

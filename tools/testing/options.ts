@@ -80,11 +80,17 @@ export function levelOf({ core, extended, all }: TestOptions): TestLevel {
 export function rerunCommand(
   { all, extended, core, existing, profile }: TestOptions,
   tests: readonly string[],
-  worlds = process.env['WORLDS'] ?? 'few',
+  env = process.env,
 ): string {
+  const worlds = env['WORLDS'] ?? 'few';
   const sample = worlds === 'few' ? [`SAMPLE_SEED=${shellQuote(sampleSeed)}`] : [];
   const hasSample = tests.some((id) => id.endsWith('.test.ts'));
-  const variables = hasSample ? [`WORLDS=${worlds}`, ...sample] : [];
+  const variables = [
+    ...['ETCD_OPERATOR_KUBERNETES', 'ETCD_OPERATOR_PREBUILT'].flatMap((name) =>
+      env[name] ? `${name}=${shellQuote(env[name])}` : [],
+    ),
+    ...(hasSample ? [`WORLDS=${worlds}`, ...sample] : []),
+  ];
   const flags = Object.entries({ all, extended, core, existing }).flatMap(([name, value]) =>
     value ? [`--${name}`] : [],
   );

@@ -101,8 +101,8 @@ function startJest({ args, env, lowPriority = false }: JestOptions): ChildProces
     env: { ...process.env, SAMPLE_SEED: sampleSeed, ...env, NODE_OPTIONS: noWarningsFlag },
     // Jest tells people on standard error; what it would say on the other is in the file of results.
     stdio: ['ignore', 'ignore', 'inherit'],
-    // Only a test that hangs takes two hours. All contract tests can take more than one on a slow machine.
-    timeout: 7_200_000,
+    // Only a test that hangs takes two hours, unless other steps keep the CPU from it.
+    timeout: lowPriority ? undefined : 7_200_000,
   });
   if (lowPriority) lowerPriority(child);
   return child;

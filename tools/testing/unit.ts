@@ -1,4 +1,5 @@
 // The tests that need no programs: which step runs a file, and which files `npm run check` takes.
+import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashOf, sampleSeed } from '../../test/support/sampling.ts';
@@ -28,11 +29,24 @@ const quickSeconds = 1;
 /** A check adds slower files until they have this many seconds. So the longest file gets its turn too. */
 const slowFilesSeconds = 10;
 
-/** The tables of the rules and the regression cases run in each check, however long they take. */
-const alwaysRuns = (file: string): boolean => file.includes('/rules/') || file.endsWith('/regressions.test.ts');
+/** The files that differ from the commit. None outside of a repository of Git. */
+function changedFiles(): readonly string[] {
+  const { status, stdout } = spawnSync('git', ['diff', '--name-only', 'HEAD'], { cwd: checkout, encoding: 'utf8' });
+  return status === 0 ? stdout.split('\n') : [];
+}
 
-/** The files of `npm run check`: the quick ones, those without a time, and a sample of the others. */
-export function filesOfCheck(files: readonly string[], times = knownTimes, seed = sampleSeed): readonly string[] {
+/**
+ * The files of `npm run check`: the quick, new and edited ones, the tables of the rules, the regression cases, and a
+ * sample of the others.
+ */
+export function filesOfCheck(
+  files: readonly string[],
+  times = knownTimes,
+  seed = sampleSeed,
+  changed = changedFiles(),
+): readonly string[] {
+  const alwaysRuns = (file: string) =>
+    changed.includes(file) || file.includes('/rules/') || file.endsWith('/regressions.test.ts');
   const secondsOf = (file: string) => times[timeID(file, 'few')] ?? 0;
   const slow = files.filter((file) => secondsOf(file) > quickSeconds && !alwaysRuns(file));
   const leftOut = new Set<string>();

@@ -85,10 +85,10 @@ async function runWithDeadline(scenario: Scenario, run: ScenarioRun, seconds: nu
   const late = sleep(seconds * 1000, undefined, { signal: ended.signal }).then(() => {
     throw new DeadlineMissed(`not done in ${seconds} s`);
   });
-  late.catch(() => undefined);
   const cancel = new AbortController();
   const blocked = failIfBlocked(run, scenario.causes ?? {}, ended.signal);
-  blocked.catch((error: unknown) => cancel.abort(error));
+  // Otherwise the scenario would go on to its next fault, beside its retry or the next scenario.
+  for (const failure of [late, blocked]) failure.catch((error: unknown) => ended.signal.aborted || cancel.abort(error));
   const running = withWaitsCancelledBy(cancel.signal, () => scenario.run(run));
   await Promise.race([running, late, blocked]).finally(() => ended.abort());
 }

@@ -1,16 +1,22 @@
-// The list of scenarios: every file is in it, and names can be used for namespaces and folders.
-import { readdir, readFile } from 'node:fs/promises';
+// The list of scenarios: every scenario is in it, and names can be used for namespaces and folders.
+import { readdir } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
 import { cloudScenarios, scenarios } from '../../e2e/scenarios.ts';
 
+const isScenario = (value: unknown): value is { name: string } =>
+  typeof value === 'object' && value !== null && 'name' in value && 'run' in value;
+
 const folder = new URL('../../e2e/', import.meta.url);
 
-test('every file with scenarios is in the list', async () => {
-  const list = await readFile(new URL('scenarios.ts', folder), 'utf8');
+test('every scenario that a file exports is in a list', async () => {
   const files = (await readdir(folder, { recursive: true })).filter(
     (file) => file.endsWith('.ts') && file !== 'scenarios.ts',
   );
-  expect(files.filter((file) => !list.includes(`'./${file}'`))).toEqual([]);
+  const modules: object[] = await Promise.all(files.map((file) => import(new URL(file, folder).href)));
+  const exported = modules.flatMap((each): unknown[] => Object.values(each).flat()).filter(isScenario);
+  const listed = [...scenarios, ...cloudScenarios].map(({ name }) => name);
+  expect(exported.map(({ name }) => name).filter((name) => !listed.includes(name))).toEqual([]);
+  expect(exported.length).toBeGreaterThan(files.length);
 });
 
 test('names differ and can be part of a namespace', () => {

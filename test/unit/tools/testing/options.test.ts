@@ -39,7 +39,7 @@ describe('npm test', () => {
 
   test('repeats the failures of a profile with that profile', () => {
     const options = parseTestOptions(['--profile', 'cloud']);
-    expect(rerunCommand(options, ['e2e:repair'])).toBe('npm test -- --profile cloud --only e2e:repair');
+    expect(rerunCommand(options, ['e2e:repair'], {})).toBe('npm test -- --profile cloud --only e2e:repair');
   });
 
   test('refuses an unknown profile, and a profile together with a level', () => {

@@ -67,7 +67,7 @@ test('each --only adds its tests, and one that finds nothing is reported', () =>
 });
 
 const rerunArgs = (args: readonly string[], failed: readonly string[]) =>
-  rerunCommand(parseTestOptions(args), failed)
+  rerunCommand(parseTestOptions(args), failed, {})
     .replace(/.*npm test -- /, '')
     .split(' ');
 
@@ -78,9 +78,9 @@ test('the command after a failure repeats exactly the failed tests, whichever th
 
 test('the command after a failure repeats the same cases', () => {
   const failed = ['unit:test/a.test.ts'];
-  expect(rerunCommand({}, failed, 'few')).toMatch(new RegExp(`^WORLDS=few SAMPLE_SEED='?${sampleSeed}'? npm test -- `));
-  expect(rerunCommand({ core: true }, failed, 'many')).toBe(
-    'WORLDS=many npm test -- --core --only unit:test/a.test.ts',
+  expect(rerunCommand({}, failed, {})).toMatch(new RegExp(`^WORLDS=few SAMPLE_SEED='?${sampleSeed}'? npm test -- `));
+  expect(rerunCommand({ core: true }, failed, { WORLDS: 'many', ETCD_OPERATOR_KUBERNETES: '1.30' })).toBe(
+    'ETCD_OPERATOR_KUBERNETES=1.30 WORLDS=many npm test -- --core --only unit:test/a.test.ts',
   );
 });
 
