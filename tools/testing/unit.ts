@@ -25,7 +25,7 @@ export const unitTests: readonly UnitTest[] = globSync('test/{unit,simulation}/*
   });
 
 /** The most seconds of a file that each check runs. */
-const quickSeconds = 1;
+const quickSeconds = 0.7;
 /** A check adds slower files until they have this many seconds. So the longest file gets its turn too. */
 const slowFilesSeconds = 10;
 
