@@ -204,7 +204,7 @@ const nextToReplaceForSpec = memoizeByObject((o: Observed): ObservedMember | und
   const behind = o.members.filter(
     (each) => isVoter(each) && (storageReplacementReason(o, each) !== undefined || isToReplace(each)),
   );
-  // Otherwise a failing canary would stay after a second edit, and a member that serves would make room for the next one.
+  // A second edit restarts the timer of a failing canary, so it is not due for a correction. It must still go first.
   const withoutClients = behind.filter((each) => diagnose(o, each).clients.state !== 'routed');
   return (
     behind.find((each) => needsCorrection(o, each)) ??
